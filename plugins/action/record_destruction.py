@@ -14,7 +14,7 @@ from ..plugin_utils._ansible.compat import is_extra_variable, raw_variables
 from ..plugin_utils._ansible.excluded_hosts import with_excluded_hosts
 from ..plugin_utils._ansible.hosts import play_hosts
 from ..plugin_utils._ansible.task_variables import make_variables_getter
-from ..plugin_utils._run.lost_clusters import record_destruction
+from ..plugin_utils._run.locate import record_destruction
 from ..plugin_utils._turn.reports import PLANS, TURN_RESULT
 
 

@@ -15,7 +15,14 @@ import contextlib
 import typing as t
 
 from ...module_utils._core.errors import QuorumError
-from .._controller_state.ownership import find_cluster_directory, read_recorded_ids, record_ids, snapshot_copy_directory
+from .._controller_state.ownership import (
+    find_cluster_directory,
+    is_default_directory,
+    read_recorded_ids,
+    snapshot_copy_directory,
+)
+from .._controller_state.record_events import IdsReported
+from .._controller_state.record_writer import update_record
 from .._desired.spec_fields import cluster_values
 from .._inputs.cluster import Cluster
 
@@ -30,7 +37,8 @@ def remember_ids(cluster: Cluster) -> None:
     """Record the IDs that the hosts report in the cluster's directory for snapshot copies."""
     for path in _list_directories(cluster, [cluster_values(cluster.specs).backup_fetch_dir])[1:]:
         with contextlib.suppress(QuorumError):  # a recovery must not depend on this record
-            record_ids(path, cluster.owner)
+            if is_default_directory(path, cluster.name):
+                update_record(path, IdsReported(cluster.owner))
 
 
 def _list_directories(cluster: Cluster, copy_directories: t.Iterable[str]) -> list[str]:

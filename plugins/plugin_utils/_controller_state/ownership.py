@@ -2,13 +2,13 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Find and record which directories next to an inventory belong to a cluster.
+"""Find which directories next to an inventory belong to a cluster.
 
 Most clusters are called ``etcd``, even if ``prod.yml`` and ``staging.yml`` share a directory. So ``cluster.json``
 records the owner of a directory, and a cluster whose name is taken gets a sibling, such as ``.etcd/pki/etcd-2``. A
 directory that the user has chosen belongs to all clusters for which it was chosen.
 
-This module reads and writes the records on the controller. ``ownership_evidence`` makes the decisions.
+This module reads the records on the controller. ``ownership_evidence`` makes the decisions.
 """
 
 from __future__ import annotations
@@ -20,20 +20,16 @@ import json
 import os
 import re
 import shlex
-import shutil
 import typing as t
 
 from ansible.errors import AnsibleError
 
 from ...module_utils._core.address import url_host
-from ...module_utils._core.errors import InvalidInput, Refused
+from ...module_utils._core.errors import InvalidInput
 from ...module_utils._core.identity import Identity, known_ids
-from ...module_utils._core.lineage import has_successor_id
-from ...module_utils._core.model import decode, encode
-from ...module_utils._instance.tls.lock_file import locked_directory
-from ...module_utils._machine.files import list_directory, read_text, write_atomically
-from .._ansible.inventory_dir import HIDDEN, existing_path, follow_move, locked_against_move
-from .._ansible.team_access import make_secret_directory
+from ...module_utils._core.model import decode
+from ...module_utils._machine.files import list_directory, read_text
+from .._ansible.inventory_dir import HIDDEN, existing_path, follow_move
 from .._desired.host_addresses import connection_address
 from .._planner.refusals import refusal_headline
 from .ownership_evidence import (
@@ -41,17 +37,12 @@ from .ownership_evidence import (
     NamedCluster,
     Ownership,
     PlayInventory,
-    belongs_to_other_inventory,
     choose_directory,
-    choose_record,
     compare_among_siblings,
     compare_with_owner,
-    count_ties,
     is_from_version_1_0,
     is_unsupported_claim,
     match_play,
-    merge_record,
-    without_members,
 )
 
 OWNER_FILE = "cluster.json"
@@ -108,7 +99,7 @@ def find_cluster_directory(
     :param related: further directories whose records may have the cluster's inventory file.
     :raises InvalidInput: the owner of a directory is uncertain, or a ``cluster.json`` is damaged.
     """
-    if not is_default_directory(path, cluster):
+    if not is_default_directory(path, cluster.cluster):
         return path, ""
     directories = [read_directory(sibling) for sibling in list_siblings(path)]
     choice = choose_directory(
@@ -134,7 +125,7 @@ def directory_of_copy(
 
     :param original: the cluster whose snapshot is restored. Its record may have addresses that the copy now uses.
     """
-    if not is_default_directory(path, cluster):
+    if not is_default_directory(path, cluster.cluster):
         return path
     owners = {sibling: read_owner(sibling) for sibling in list_siblings(path)}
     for sibling, owner in owners.items():
@@ -185,10 +176,12 @@ def directory_of_play(path: str, hostvars: t.Mapping[str, t.Mapping[str, t.Any]]
     :raises InvalidInput: the path can mean several clusters, and the inventory does not decide.
     """
     recorded = {sibling: read_owner(sibling) for sibling in list_siblings(path)} if f"/{HIDDEN}/pki/" in path else {}
-    owners = {directory: owner for directory, owner in recorded.items() if owner and is_default_directory(path, owner)}
+    owners = {
+        directory: owner for directory, owner in recorded.items() if owner and is_default_directory(path, owner.cluster)
+    }
     if not owners.keys() - {path} or (path in owners and os.path.basename(path) != owners[path].cluster):
         return path
-    match = match_play(_read_play_inventory(path.rpartition(f"/{HIDDEN}/")[0], hostvars), owners)
+    match = match_play(_read_play_inventory(parent_of_hidden(path), hostvars), owners)
     if len(match.meant) == 1 or (match.by_file and path in match.meant):
         return match.meant[0]
     listed = "; ".join(f"{directory} is for {owner}" for directory, owner in owners.items())
@@ -231,9 +224,9 @@ def snapshot_copy_directory(path: str, cluster: NamedCluster, authorities: str, 
     :raises InvalidInput: the owner of the directory is uncertain, and ``reads`` is false.
     """
     own = path
-    if is_default_directory(path, cluster) and is_default_directory(authorities, cluster):
+    if is_default_directory(path, cluster.cluster) and is_default_directory(authorities, cluster.cluster):
         own = os.path.join(os.path.dirname(path), os.path.basename(authorities))
-    related = [read_directory(authorities)] if is_default_directory(authorities, cluster) else []
+    related = [read_directory(authorities)] if is_default_directory(authorities, cluster.cluster) else []
     own = find_cluster_directory(own, cluster, asks=not reads, related=related)[0]
     if _is_only_reported(cluster, own):
         own = unused_sibling_directory(path)
@@ -265,181 +258,6 @@ def read_recorded_ids(cluster: NamedCluster, directory: str) -> tuple[str, ...]:
     return owner.ids if owner is not None and cluster.shares_id(owner) else ()
 
 
-def record_ids(path: str, cluster: NamedCluster) -> None:
-    """Add the cluster's IDs to its record in a default directory, even if some members were not observed.
-
-    A directory without a record is claimed. Write errors are ignored, as in ``claim``.
-    """
-    present = read_owner(path)
-    if present is None:
-        claim(path, cluster)
-        return
-    is_current = known_ids((*cluster.ids, *present.ids)) == present.ids
-    if is_default_directory(path, cluster) and cluster.shares_id(present) and not is_current:
-        with contextlib.suppress(OSError), _locked_for_change(path) as directory:
-            present = read_owner(directory) or present
-            record = dataclasses.replace(present, ids=known_ids((*cluster.ids, *present.ids)))
-            _write_owner(directory, record)
-
-
-def record_successor_id(path: str, name: str, cluster_id: str) -> None:
-    """Add the ID of a restored cluster to the record of its predecessor, if a directory has that record.
-
-    The ID comes last, because the restore may still fail.
-
-    :raises QuorumError: the record is damaged.
-    """
-    owner = read_owner(path)
-    if owner is not None and owner.cluster == name and any(has_successor_id(each, cluster_id) for each in owner.ids):
-        record_ids(path, dataclasses.replace(owner, ids=(*owner.ids, cluster_id)))
-
-
-def record_first_start(path: str, name: str, cluster_id: str) -> None:
-    """Complete the record that the plan of a bootstrap has written, once a member of the new cluster serves.
-
-    :param cluster_id: the new ID. It is empty if the record already has the ID, from an interrupted bootstrap.
-    :raises QuorumError: the record is damaged.
-    """
-
-    def complete(owner: NamedCluster | None) -> NamedCluster | None:
-        if owner is None or owner.cluster != name:  # the user may have chosen another cluster's directory
-            return owner
-        return merge_record(dataclasses.replace(owner, ids=known_ids([cluster_id]) or owner.ids, is_empty=False), owner)
-
-    change_owner(path, complete)
-
-
-def record_compaction(path: str, cluster_id: str, compaction: dict[str, str] | None) -> None:
-    """Record the compaction of the cluster with this current ID.
-
-    :raises QuorumError: the record is damaged.
-    """
-
-    def change(owner: NamedCluster | None) -> NamedCluster | None:
-        return dataclasses.replace(owner, compaction=compaction) if owner and cluster_id in owner.ids[:1] else owner
-
-    change_owner(path, change)
-
-
-def forget_members(path: str, name: str, outdated: Identity) -> None:
-    """Delete member names and addresses from the record of the cluster ``name``.
-
-    :raises QuorumError: the record is damaged.
-    """
-    change_owner(path, lambda owner: without_members(owner, outdated) if owner and owner.cluster == name else owner)
-
-
-def change_owner(path: str, change: t.Callable[[NamedCluster | None], NamedCluster | None]) -> None:
-    """Replace a directory's record with the result of ``change``, if that differs. Write errors are ignored.
-
-    :raises InvalidInput: the record is damaged.
-    """
-    present = read_owner(path)
-    if change(present) != present:
-        with contextlib.suppress(OSError), _locked_for_change(path) as directory:
-            changed = change(read_owner(directory))
-            if changed is not None:
-                _write_owner(directory, changed)
-
-
-def claim(path: str, cluster: NamedCluster, *, complete: bool = True) -> None:
-    """Record the cluster as the owner of a default directory in ``cluster.json``, and create the directory if needed.
-
-    Do nothing if the user has chosen the directory. Write errors are ignored, because no cluster can claim a read-only
-    directory.
-
-    :param complete: see ``choose_record``.
-    :raises Refused: another run has claimed the directory for another cluster in the meantime.
-    """
-    present = read_owner(path)
-    if not is_default_directory(path, cluster) or choose_record(cluster, present, complete=complete) == present:
-        return
-    with contextlib.suppress(OSError), _locked_for_change(path) as directory:
-        present = read_owner(directory)
-        if compare_with_owner(cluster, read_directory(path)).verdict is Ownership.FOREIGN:
-            raise Refused(f"{path} now belongs to another cluster: {present}.", remedy="Run again.")
-        record = choose_record(cluster, present, complete=complete)
-        _write_owner(directory, record)
-
-
-def assign_directory(path: str, cluster: NamedCluster) -> None:
-    """Record the cluster as the owner of a default directory, even if the directory has another owner.
-
-    The cluster's record in a sibling directory is deleted. Write errors are ignored.
-    """
-    if not is_default_directory(path, cluster):
-        return
-    former = None
-    for sibling in [read_directory(each) for each in list_siblings(path)]:
-        if sibling.path != path and _is_previous_record(cluster, sibling):
-            former = sibling.owner
-            with contextlib.suppress(OSError), _locked_for_change(sibling.path) as own:
-                os.unlink(os.path.join(own, OWNER_FILE))
-    present = read_owner(path)
-    if present is None or not cluster.claims_to_be(present):
-        with contextlib.suppress(OSError), _locked_for_change(path) as directory:
-            # Empty hosts cannot report that the cluster has had data, so the previous record must say it.
-            record = merge_record(cluster, (former or present) if cluster.is_empty else None)
-            _write_owner(directory, record)
-
-
-def _is_previous_record(cluster: NamedCluster, directory: Directory) -> bool:
-    """Return whether a record is the cluster's. The record of another inventory may only have a reused address."""
-    owner = directory.owner
-    if owner is None or not count_ties(cluster, directory):
-        return False
-    return cluster.shares_id(owner) or (
-        cluster.shares_address(owner) and not belongs_to_other_inventory(cluster, directory)
-    )
-
-
-@contextlib.contextmanager
-def _locked_for_change(path: str) -> t.Iterator[str]:
-    """Create a directory if needed, and yield its current path while it is locked against other runs.
-
-    :raises OSError: the directory cannot be written.
-    """
-    with locked_against_move(path) as directory:
-        make_secret_directory(directory)
-        with locked_directory(directory):
-            yield directory
-
-
-def claim_snapshot_directory(path: str, cluster: NamedCluster) -> None:
-    """Claim a directory for snapshot copies, and move the cluster's snapshots there from the default directory.
-
-    :raises Refused: another run has claimed the directory for another cluster in the meantime.
-    :raises OSError: a snapshot cannot be moved.
-    """
-    claim(path, cluster)
-    default = os.path.join(os.path.dirname(path), cluster.cluster)
-    if not is_default_directory(path, cluster) or path == default:
-        return
-    from ...module_utils._backup.snapshot.files import list_local_snapshots  # imported late: few runs need it
-
-    # A host can report any ID, including the ID of the cluster that owns the default directory.
-    own_ids = set(cluster.ids).difference((read_owner(default) or NamedCluster()).ids)
-    for snapshot in list_local_snapshots(existing_path(default)):
-        if snapshot.cluster_id in own_ids:
-            target = os.path.join(path, os.path.basename(snapshot.path))
-            # Copy the metadata first, because a snapshot only counts together with its metadata.
-            shutil.copy2(f"{snapshot.path}.json", f"{target}.json")
-            os.replace(snapshot.path, target)
-            os.unlink(f"{snapshot.path}.json")
-
-
-def _write_owner(directory: str, owner: NamedCluster) -> None:
-    write_atomically(os.path.join(directory, OWNER_FILE), render_owner(owner), 0o644)
-
-
-def render_owner(owner: NamedCluster) -> str:
-    """Render ``cluster.json``, without the fields that describe a run, and with ``is_empty`` only if it matters."""
-    omitted = {field.name for field in dataclasses.fields(owner) if not field.compare}
-    omitted |= set() if owner.is_empty and owner.ids else {"is_empty"}
-    recorded = {name: value for name, value in encode(owner).items() if name not in omitted and value is not None}
-    return json.dumps(recorded, indent=1) + "\n"
-
-
 def list_siblings(path: str) -> list[str]:
     """Return a path, followed by the paths of the other entries of its parent directory, except for dot files."""
     parent, name = os.path.split(path)
@@ -447,9 +265,14 @@ def list_siblings(path: str) -> list[str]:
     return [os.path.join(parent, each) for each in (name, *others)]
 
 
-def is_default_directory(path: str, cluster: NamedCluster) -> bool:
+def parent_of_hidden(path: str) -> str:
+    """Return the directory that has the last ``.etcd`` of a path."""
+    return path.rpartition(f"/{HIDDEN}/")[0] or "/"
+
+
+def is_default_directory(path: str, cluster_name: str) -> bool:
     """Return whether a path ends in ``.etcd/pki/CLUSTER`` or ``.etcd/backups/CLUSTER``, with an optional ``-N``."""
-    pattern = rf".*/{re.escape(HIDDEN)}/(pki|backups)/{re.escape(cluster.cluster)}(-\d+)?"
+    pattern = rf".*/{re.escape(HIDDEN)}/(pki|backups)/{re.escape(cluster_name)}(-\d+)?"
     return re.fullmatch(pattern, path, re.DOTALL) is not None
 
 

@@ -8,7 +8,7 @@ A wrong answer is harmful either way: whoever has a cluster's CA can use the clu
 rejects its applications. So the answer may be "unknown", and the user then decides.
 
 ``Evidence`` lists what can be known about a directory. ``choose_directory`` applies that list to all directories. This
-module does no I/O; the module ``ownership`` reads and writes the files.
+module does no I/O; the module ``ownership`` reads the files.
 """
 
 from __future__ import annotations
@@ -19,9 +19,7 @@ import os
 import typing as t
 
 from ...module_utils._core.address import url_host
-from ...module_utils._core.identity import Identity, known_ids
-
-AnyIdentity = t.TypeVar("AnyIdentity", bound=Identity)
+from ...module_utils._core.identity import Identity
 
 
 @dataclasses.dataclass(frozen=True)
@@ -351,55 +349,6 @@ def match_play(inventory: PlayInventory, owners: t.Mapping[str, NamedCluster]) -
     else:
         meant = [path for path in by_address if inventory.names.issuperset(owners[path].members)]
     return PlayMatch(by_file, by_address, meant)
-
-
-def merge_record(cluster: NamedCluster, present: NamedCluster | None) -> NamedCluster:
-    """Return the cluster with the IDs and inventory files of the ``present`` record added.
-
-    The record of another cluster, such as a destroyed predecessor, adds nothing once the cluster has its own ID. Empty
-    hosts never make a record forget that its cluster has data, or where its members may still run.
-    """
-    ids, inventories = cluster.ids, cluster.inventories
-    if present is not None and cluster.is_same(present):
-        ids, inventories = known_ids((*ids, *present.ids)), tuple(sorted({*inventories, *present.inventories}))
-    elif present is not None and not ids:
-        ids = present.ids
-    if present is not None and cluster.compaction is None and _overlap(ids, present.ids):
-        cluster = dataclasses.replace(cluster, compaction=present.compaction)
-    is_empty = cluster.is_empty and bool(ids) and not (present is not None and present.has_data)
-    merged = dataclasses.replace(cluster, ids=ids, inventories=inventories, is_empty=is_empty)
-    return with_members(merged, present) if cluster.is_empty and present is not None and present.has_data else merged
-
-
-def choose_record(cluster: NamedCluster, present: NamedCluster | None, *, complete: bool) -> NamedCluster:
-    """Return the record that a run writes.
-
-    :param complete: whether all hosts were observed. If not, the ``present`` record loses no member, and only gets
-        another current ID from a cluster that has replaced the recorded cluster.
-    """
-    if complete or present is None:
-        return merge_record(cluster, present)
-    if _overlap(present.ids[:1], cluster.ids[1:]):
-        return with_members(merge_record(cluster, present), present)
-    return with_members(present, cluster) if cluster.shares_id(present) else present
-
-
-def with_members(cluster: NamedCluster, added: Identity) -> NamedCluster:
-    """Return the cluster with further member names and addresses."""
-    return dataclasses.replace(
-        cluster,
-        addresses=tuple(sorted({*cluster.addresses, *added.addresses})),
-        members=tuple(sorted({*cluster.members, *added.members})),
-    )
-
-
-def without_members(cluster: AnyIdentity, removed: Identity) -> AnyIdentity:
-    """Return the cluster without some member names and addresses."""
-    return dataclasses.replace(
-        cluster,
-        addresses=tuple(address for address in cluster.addresses if address not in removed.addresses),
-        members=tuple(name for name in cluster.members if name not in removed.members),
-    )
 
 
 def is_unsupported_claim(cluster: NamedCluster, directory: Directory) -> bool:

@@ -228,7 +228,6 @@ class MemberSpec:
     # The settings for compaction that apply without a retention in etcd_settings. None means off, for lack of proof.
     compaction: t.Annotated[dict[str, str] | None, Parsed.NEVER] = dataclasses.field(default_factory=dict)
     compaction_origin: t.Annotated[str, Parsed.NEVER] = ""  # only set if a restore's plan does not know the settings
-    record_dir: t.Annotated[str, Parsed.NEVER] = ""  # has the cluster's record, unless that is next to its CAs
     hosts_entries: t.Annotated[str, Parsed.NEVER] = ""  # the value of QUORUM_HOSTS_ENTRIES
     dropped_nameservers: t.Annotated[str, Parsed.NEVER] = ""  # the value of QUORUM_DROPPED_NAMESERVERS
     confines_crun: t.Annotated[bool, Parsed.NEVER] = False  # the host's AppArmor has a profile for Podman's runtime

@@ -11,11 +11,11 @@ import typing as t
 
 from ...module_utils._cluster.quorum import listed_members
 from ...module_utils._core.errors import InvalidInput, Problem
-from ...module_utils._core.identity import Identity
 from ...module_utils._core.model import Member, ObservedHost, ValidationError
-from .._controller_state.cluster_records import ClusterRecords
 from .._controller_state.ownership_evidence import NamedCluster
+from .._controller_state.record import Record
 from .._desired.settings.foreign_settings import ForeignSettings
+from .._desired.spec_fields import cluster_values
 from .._desired.variables import MemberSpec
 from .._planner.plan import CONVERGE, AbsentHost, Operation, Plan, PlanKind, RemovalTargets, Source
 from .._planner.planned_work import Work
@@ -49,11 +49,10 @@ class Cluster(t.NamedTuple):
     :ivar earlier_work: the work of the run's previous plans.
     :ivar discovery_sources: for a discovery service with a firewall, the only hosts that its ports are opened to.
     :ivar foreign_settings: the settings that the variables of other roles ask for, which are not applied.
-    :ivar records: where the controller records that the cluster has data; ``None`` if it needs no such record.
-    :ivar lost_cluster: which record says that the cluster has had data, although its hosts have none; otherwise empty.
-    :ivar lost_identity: the IDs and the members in that record, or the recorded members whose machines should be gone.
+    :ivar record: what the controller remembers about the cluster.
+    :ivar record_dir: the directory in which runs update the record, or an empty string.
+    :ivar separate_owner: the cluster as its record names it, if ``record_dir`` is not the CA directory.
     :ivar own_peer_cas: the PEM bundle of the peer CAs that no other cluster uses, if hosts may look for members.
-    :ivar recorded_ids: the IDs in the cluster's record, if a host has data without a configuration, or moved data.
     """
 
     name: str
@@ -77,11 +76,10 @@ class Cluster(t.NamedTuple):
     earlier_work: tuple[Work, ...] = ()
     discovery_sources: DiscoverySources | None = None
     foreign_settings: ForeignSettings = types.MappingProxyType({})
-    records: ClusterRecords | None = None
-    lost_cluster: str = ""
-    lost_identity: Identity = Identity()
+    record: Record = Record()
+    record_dir: str = ""
+    separate_owner: NamedCluster | None = None
     own_peer_cas: str = ""
-    recorded_ids: tuple[str, ...] = ()
 
 
 def refuse(cluster: Cluster, findings: t.Iterable[Problem | ValidationError]) -> None:
@@ -103,6 +101,33 @@ def refuse(cluster: Cluster, findings: t.Iterable[Problem | ValidationError]) ->
         raise InvalidInput(f"{headline}, {count} in the variables:\n{listed}", refusals=refusals)
     if found:
         raise PlanRefused(headline, tuple(dict.fromkeys(each for each in found if isinstance(each, Problem))))
+
+
+def is_down(cluster: Cluster) -> bool:
+    """Return whether the run converges a cluster that has served, and has no observed quorum."""
+    has_quorum = bool(listed_members(cluster.observed.values(), with_quorum=True))
+    return cluster.operation == CONVERGE and not cluster.owner.is_empty and not has_quorum
+
+
+def is_lost(cluster: Cluster) -> bool:
+    """Return whether the run converges hosts without data, although the record says that the cluster has data."""
+    return cluster.operation == CONVERGE and cluster.owner.is_empty and cluster.record.has_data
+
+
+def has_unconfirmed_data(cluster: Cluster) -> bool:
+    """Return whether a host has data without a configuration, and no quorum can say whose data that is."""
+    return is_down(cluster) and any(host.internal.unconfigured_data is not None for host in cluster.observed.values())
+
+
+def assumes_old_machines_gone(cluster: Cluster) -> bool:
+    """Return whether the members may start on new machines without a quorum."""
+    return is_down(cluster) and cluster.name in cluster_values(cluster.specs).old_machines_gone
+
+
+def depends_on_record(cluster: Cluster) -> bool:
+    """Return whether only the record can show that the hosts must not start."""
+    may_be_lost = cluster.operation == CONVERGE and cluster.owner.is_empty
+    return may_be_lost or has_unconfirmed_data(cluster) or assumes_old_machines_gone(cluster)
 
 
 def is_fully_observed(cluster: Cluster) -> bool:

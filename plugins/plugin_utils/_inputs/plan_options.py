@@ -8,11 +8,12 @@ from __future__ import annotations
 
 from ...module_utils._cluster.users.changes import ROOT
 from ...module_utils._core.model import dataclass_from_mapping
+from .._controller_state.ownership import OWNER_FILE
 from .._desired.datacenters import datacenter_names
 from .._desired.spec_fields import cluster_values
 from .._desired.variables import manages_users
-from .._planner.plan import PlanOptions
-from .cluster import Cluster
+from .._planner.plan import DESTROY, PlanOptions
+from .cluster import Cluster, has_unconfirmed_data, is_lost
 
 
 def plan_options(cluster: Cluster, others: tuple[str, ...], *, check_mode: bool = False) -> PlanOptions:
@@ -20,7 +21,9 @@ def plan_options(cluster: Cluster, others: tuple[str, ...], *, check_mode: bool 
 
     :param others: the names of other clusters' members.
     """
-    common = cluster_values(cluster.specs)
+    common, record = cluster_values(cluster.specs), cluster.record
+    # After a destruction, the IDs still identify the moved data.
+    needs_ids = cluster.operation == DESTROY or (record.has_data and has_unconfirmed_data(cluster))
     return dataclass_from_mapping(
         PlanOptions,
         vars(common),
@@ -36,8 +39,8 @@ def plan_options(cluster: Cluster, others: tuple[str, ...], *, check_mode: bool 
         targets=cluster.targets,
         operation=cluster.operation,
         source=cluster.source,
-        lost_cluster=cluster.lost_cluster,
-        recorded_ids=cluster.recorded_ids,
+        lost_cluster=f"{record.source}/{OWNER_FILE} records it with the ID {record.ids[0]}" if is_lost(cluster) else "",
+        recorded_ids=record.ids if needs_ids and record.identifies_data else (),
         keys=common.restore_keys or (),
         overwrite_keys=common.restore_keys_overwrite,
         expired_keys=common.restore_keys_expired,

@@ -586,6 +586,7 @@ class HostPlan:
     :ivar certificates: the certificates to issue for the host.
     :ivar certificate_names: the names and addresses for which these certificates must be valid.
     :ivar revoked: the serial numbers for the host's new revocation list, or ``None`` if the host needs no new list.
+    :ivar record_dir: the directory in which steps update the controller's record, or an empty string.
     :ivar outdated_entries: for each turn, the names and addresses that the step deletes from the controller's record.
     :ivar compactions: for each turn, the compaction that the step records once its server is healthy.
     :ivar lost_members: the recorded members that must not answer before an empty start, or a start on new machines.
@@ -615,6 +616,7 @@ class HostPlan:
     certificates: tuple[str, ...] = ()
     certificate_names: tuple[str, ...] = ()
     revoked: tuple[str, ...] | None = None
+    record_dir: str = ""
     outdated_entries: tuple[Identity, ...] = ()
     compactions: tuple[dict[str, str] | None, ...] = ()
     lost_members: RecordedMembers = RecordedMembers()

@@ -2,27 +2,16 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Give a cluster the compaction that its members, its backup or the controller's record show.
-
-This module runs on the controller.
-"""
+"""Give a cluster the compaction that its members, its backup or its record show. This module does no I/O."""
 
 from __future__ import annotations
 
-import dataclasses
-
-from ...module_utils._core.errors import QuorumError
-from ...module_utils._core.settings.compaction import Compaction
-from .._controller_state.ownership import read_owner
-from .._controller_state.ownership_evidence import NamedCluster
 from .._desired.compaction import (
     RestoredData,
     choose_default_compaction,
-    summarize_compaction,
     with_default_compaction,
     with_restored_compaction,
 )
-from .._desired.spec_fields import cluster_values
 from .._desired.variables import observed_cluster_id
 from .._inputs.cluster import Cluster
 from .._planner.plan import RESTORE
@@ -30,13 +19,8 @@ from .._planner.restore_state import find_unused_ids
 
 
 def with_compaction(cluster: Cluster) -> Cluster:
-    """Return the cluster with ``compaction`` in its specs, and in the identities that the controller records.
-
-    A restore records nothing until its next round, because the restore may still fail.
-
-    :param cluster: the cluster with its own CA directory and its record.
-    """
-    record = _read_record(cluster)
+    """Return the cluster with ``compaction`` in its specs."""
+    record = cluster.record
     default = choose_default_compaction(cluster.specs, cluster.foreign_settings)
     if cluster.operation == RESTORE:
         source = cluster.source
@@ -55,21 +39,4 @@ def with_compaction(cluster: Cluster) -> Cluster:
         with_default_compaction(step, cluster.observed, recorded, has_history=has_history, default=default)
         for step in (cluster.specs, *cluster.later)
     )
-    present = summarize_compaction(specs, cluster.observed)
-    return _with_value_to_record(cluster._replace(specs=specs, later=tuple(later)), present)
-
-
-def _read_record(cluster: Cluster) -> NamedCluster:
-    """Return the record that runs update, or an empty record if that is missing, is damaged or has no ID."""
-    try:
-        owner = read_owner(cluster.specs[0].record_dir or cluster_values(cluster.specs).tls_dir)
-    except QuorumError:  # a running cluster does not depend on its record
-        owner = None
-    return owner if owner is not None and owner.ids else NamedCluster()
-
-
-def _with_value_to_record(cluster: Cluster, compaction: Compaction | None) -> Cluster:
-    records = cluster.records
-    if records is not None:
-        records = dataclasses.replace(records, cluster=dataclasses.replace(records.cluster, compaction=compaction))
-    return cluster._replace(owner=dataclasses.replace(cluster.owner, compaction=compaction), records=records)
+    return cluster._replace(specs=specs, later=tuple(later))

@@ -61,10 +61,11 @@ from .._tls.secure import Secured, with_connections
 from .._tls.trust_changes import DesiredCas
 from .._users.client_logins import check_client_logins
 from .._users.open_access import check_open_access
+from .compaction import with_compaction
 from .decision import ClusterInput, Decision, Writes
 from .installations import list_bootstrap_installations
 from .notes import is_accepted, list_client_notes, list_notes
-from .recorded_members import list_operator_urls
+from .recorded_members import list_observations, list_operator_urls
 from .rounds import choose_next_round, list_hosts_before_remaining_steps
 from .split_by_host import build_host_plan
 from .tasks import is_idle, list_changes, list_host_plans, list_work, plan_tasks
@@ -159,7 +160,7 @@ def _decide_with_desired_settings(given: ClusterInput, directory: Directory) -> 
 
 def _plan_turns(given: ClusterInput, directory: Directory) -> _SecuredPlan:
     """Plan the turns as if the CA directory had the CAs that the cluster needs, and apply all checks to the plan."""
-    cluster = given.cluster
+    cluster = with_compaction(given.cluster)
     if cluster.operation == SWITCHOVER:
         refuse(cluster, check_switchover(cluster.specs))
     refuse(cluster, check_tls_mode_of_restore(cluster))
@@ -225,12 +226,11 @@ def _choose_writes(given: ClusterInput, accepted: _SecuredPlan, directory: Direc
     has_operator = directory.is_kept and any("https" in spec.connections.clients for spec in cluster.specs)
     return Writes(
         assigns_ca_directory=given.ca_directory.is_assigned,
-        updates_record=True,
+        observations=list_observations(cluster, claims_ca_directory=cas is not None or has_operator),
         cas=cas,
         ca_notes=tuple(secured.update_notes),
         operator_urls=tuple(list_operator_urls(cluster, cluster_plan, desired, directory)) if has_operator else None,
         records_ids=cluster_plan.kind == RESTORE,
-        leaving_hosts=cluster_plan.targets.hosts,
     )
 
 

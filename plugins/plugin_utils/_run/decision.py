@@ -12,6 +12,7 @@ import typing as t
 
 from ...module_utils._core.errors import Problem
 from ...module_utils._core.model import ValidationError
+from .._controller_state.record_events import Observed
 from .._inputs.cluster import Cluster
 from .._inputs.planned_cluster import RenderUnit
 from .._planner.plan import Operation
@@ -68,23 +69,21 @@ class Writes:
     """What a decision wants to write on the controller, in this order.
 
     :ivar assigns_ca_directory: whether the CA directory that the user has named is recorded as the cluster's.
-    :ivar updates_record: whether the cluster's separate record is updated, if it has such a record.
+    :ivar observations: what is recorded, by directory. A later run does not use CAs in a directory without an owner.
     :ivar cas: the change of the CAs. The members' certificates depend on the new keys, so another decision follows.
     :ivar ca_notes: the notes about that change.
     :ivar operator_urls: the endpoints for the operator's files, or ``None`` if the CA directory is left alone.
     :ivar claims_fetch_dir: whether the directory for copies of snapshots is recorded as the cluster's.
     :ivar records_ids: whether the cluster's IDs are recorded, so that a turn can add the ID of a restore.
-    :ivar leaving_hosts: the hosts that the records only list while they have a member.
     """
 
     assigns_ca_directory: bool = False
-    updates_record: bool = False
+    observations: t.Mapping[str, Observed] = dataclasses.field(default_factory=dict, hash=False)
     cas: Update | None = None
     ca_notes: tuple[str, ...] = ()
     operator_urls: tuple[str, ...] | None = None
     claims_fetch_dir: bool = False
     records_ids: bool = False
-    leaving_hosts: tuple[str, ...] = ()
 
 
 class Decision(t.NamedTuple):

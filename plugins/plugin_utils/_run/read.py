@@ -59,9 +59,8 @@ from .._tls.advice import is_ci_job
 from .._tls.directory import Directory
 from .._tls.directory_content import DirectoryContent
 from .._tls.own_directory import with_own_ca_directory, with_tls_mode_of_restore
-from .compaction import with_compaction
 from .decision import ClusterInput
-from .lost_clusters import with_ids_for_destruction, with_record
+from .locate import with_record
 
 
 class Run(t.NamedTuple):
@@ -145,7 +144,7 @@ def read_input(cluster: Cluster, run: Run, *, cas_copied_to: str = "") -> Cluste
     if cluster.operation == DESTROY:
         return dataclasses.replace(
             given,
-            cluster=with_ids_for_destruction(cluster, run.hosts, run.variables),
+            cluster=with_record(cluster, run.hosts, run.variables, open_ca_directory_of(cluster, run)),
             invalid=tuple(_check_destroyed_names(cluster, run.hosts)),
             notes=tuple(note_remaining_copies(cluster)),
         )
@@ -158,8 +157,7 @@ def read_input(cluster: Cluster, run: Run, *, cas_copied_to: str = "") -> Cluste
     cluster = with_tls_mode_of_restore(_with_absent_datacenters(cluster, run), open_directory)
     cluster, ca_directory = with_own_ca_directory(cluster, open_directory, copied_to=cas_copied_to)
     cluster = with_foreign_settings(cluster, run.hosts, run.variables, run.variables_of)
-    cluster = with_record(cluster, run.hosts, run.variables, open_directory)
-    cluster = with_compaction(cluster)
+    cluster = with_record(cluster, run.hosts, run.variables, open_ca_directory_of(cluster, run))
     unread = list(find_unread_entries(cluster.observed, run.variables, command_line_option("args"), run.loader))
     unread_variables = tuple(check_unread_variables(cluster, unread, run.hosts, run.variables_of, run.loader))
     return dataclasses.replace(

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Decide which members the controller's files list while a plan changes the members. This module does no I/O.
+"""Decide what the controller's files say about the members while a plan changes them. This module does no I/O.
 
 An accepted plan records the present members and the hosts that will join. Each step then deletes what it has outdated,
 so that the record is also right after a run that fails halfway.
@@ -18,11 +18,13 @@ from ...module_utils._core.address import bracketed, is_host
 from ...module_utils._core.identity import Identity, peer_addresses
 from ...module_utils._core.model import Desired
 from ...module_utils._core.settings.compaction import Compaction
-from .._controller_state.ownership_evidence import NamedCluster, with_members, without_members
+from .._controller_state.ownership import is_default_directory
+from .._controller_state.record_events import Observed, with_members, without_members
 from .._desired.compaction import summarize_compaction
+from .._desired.spec_fields import cluster_values
 from .._desired.variables import MemberSpec, cluster_identity, list_inventory_peer_urls
-from .._inputs.cluster import Cluster, list_unreached_members
-from .._planner.plan import CONVERGE, RESTORE, Plan, RecordedMembers, Step
+from .._inputs.cluster import Cluster, assumes_old_machines_gone, is_down, is_lost, list_unreached_members
+from .._planner.plan import RESTORE, Plan, RecordedMembers, Step
 from .._tls.directory import Directory
 from .._tls.operator import controller_client_urls, read_operator_urls, uses_managed_dns
 
@@ -32,25 +34,29 @@ def has_observed_all_hosts(cluster: Cluster, leaving_hosts: t.Container[str]) ->
     return all(absent.host in leaving_hosts for absent in cluster.absent)
 
 
-def knows_all_members(cluster: Cluster, leaving_hosts: t.Container[str]) -> bool:
-    """Return whether the record may drop the members and addresses that the run has not observed.
+def list_observations(cluster: Cluster, *, claims_ca_directory: bool) -> dict[str, Observed]:
+    """Return what an accepted plan records, by directory.
 
-    Without a quorum, the hosts may have outdated copies, whose originals only the record knows.
+    Leaving hosts only count while the other hosts list their members. Without a quorum, the hosts may have outdated
+    copies, whose originals only the record knows.
     """
-    return has_observed_all_hosts(cluster, leaving_hosts) and not is_down(cluster)
-
-
-def is_down(cluster: Cluster) -> bool:
-    """Return whether the run converges a cluster that has served, and has no observed quorum."""
-    has_quorum = bool(listed_members(cluster.observed.values(), with_quorum=True))
-    return cluster.operation == CONVERGE and not cluster.owner.is_empty and not has_quorum
-
-
-def without_removed_hosts(owner: NamedCluster, cluster: Cluster, leaving_hosts: t.Container[str]) -> NamedCluster:
-    """Return the cluster's identity with the leaving hosts only as far as the other hosts still list their members."""
+    leaving_hosts, tls_dir = cluster.targets.hosts, cluster_values(cluster.specs).tls_dir
+    owners = {}
+    if cluster.separate_owner is not None:
+        owners[cluster.record_dir] = cluster.separate_owner
+    if claims_ca_directory and is_default_directory(tls_dir, cluster.name):
+        owners[tls_dir] = cluster.owner
     staying = _list_staying_specs(cluster, leaving_hosts)
-    identity = cluster_identity(staying, cluster.observed) if staying else owner
-    return dataclasses.replace(owner, addresses=identity.addresses, members=identity.members)
+    identity = cluster_identity(staying or cluster.specs, cluster.observed)
+    compaction = None if cluster.operation == RESTORE else summarize_compaction(cluster.specs, cluster.observed)
+    is_complete = has_observed_all_hosts(cluster, leaving_hosts) and not is_down(cluster)
+    return {
+        directory: Observed(
+            dataclasses.replace(owner, addresses=identity.addresses, members=identity.members, compaction=compaction),
+            is_complete,
+        )
+        for directory, owner in owners.items()
+    }
 
 
 def find_outdated_entries(step: Step | None, cluster: Cluster, desired: t.Iterable[Desired]) -> Identity:
@@ -59,10 +65,11 @@ def find_outdated_entries(step: Step | None, cluster: Cluster, desired: t.Iterab
         return Identity()
     member_id = step.remove or cluster.observed[step.host].member_id
     listed = [member for member in listed_members(cluster.observed.values()) if member.id == member_id]
-    previous = cluster.lost_identity
+    previous = cluster.record if is_lost(cluster) or assumes_old_machines_gone(cluster) else Identity()
     if listed:
         previous = Identity(addresses=peer_addresses(listed[0].peer_urls), members=(listed[0].name,))
-    return without_members(previous, _identify_staying_hosts(cluster, desired, cluster.targets.hosts))
+    outdated = without_members(previous, _identify_staying_hosts(cluster, desired, cluster.targets.hosts))
+    return Identity(addresses=outdated.addresses, members=outdated.members)
 
 
 def find_compaction_after_turn(cluster: Cluster, plan: Plan, number: int) -> Compaction | None:
@@ -75,11 +82,12 @@ def find_compaction_after_turn(cluster: Cluster, plan: Plan, number: int) -> Com
 
 def find_unobserved_lost_members(cluster: Cluster, plan: Plan, desired: t.Iterable[Desired]) -> RecordedMembers:
     """Return the previous members that a bootstrap or a start on new machines replaces, outside the plan's hosts."""
-    previous, leaving_hosts = cluster.lost_identity, cluster.targets.hosts
+    previous: Identity = cluster.record
+    leaving_hosts = cluster.targets.hosts
     if plan.assumes_old_machines_gone:
-        previous = Identity((plan.cluster_id,), with_members(cluster.owner, cluster.lost_identity).addresses)
+        previous = Identity((plan.cluster_id,), with_members(cluster.owner, cluster.record).addresses)
         leaving_hosts = ()  # their members only leave once the cluster has a quorum
-    elif plan.kind != "bootstrap":
+    elif plan.kind != "bootstrap" or not is_lost(cluster):
         return RecordedMembers()
     lost = without_members(previous, _identify_staying_hosts(cluster, desired, leaving_hosts))
     if not lost.addresses:

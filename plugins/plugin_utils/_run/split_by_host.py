@@ -111,6 +111,7 @@ def build_host_plan(
         **(certificate_options(spec, desired, cluster, secured.needed) if spec.connections.files else {}),
         **_operation_fields(cluster_plan.kind, spec, desired, cluster, members, login, others),
         has_proxy=observed.files.proxy,
+        record_dir=cluster.record_dir,
         outdated_entries=tuple(
             find_outdated_entries(own.step if own else None, cluster, members.desired.values()) for own in steps
         ),

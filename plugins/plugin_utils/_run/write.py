@@ -13,15 +13,13 @@ from ...module_utils._core.errors import Refused
 from .._ansible.hosts import PlayHost
 from .._ansible.inventory_dir import ignore_earlier_snapshots_in_git, inventory_sources, move_out_of_inventory
 from .._backups.recorded_ids import remember_ids
-from .._controller_state.ownership import assign_directory, claim, claim_snapshot_directory, render_owner
+from .._controller_state.record_writer import assign_directory, claim_snapshot_directory, render_owner, update_record
 from .._desired.spec_fields import cluster_values
 from .._tls.client_access import record_requested_revocations
 from .._tls.directory import Directory
 from .._tls.operator import write_operator_files
 from .decision import ClusterInput, Writes
-from .lost_clusters import update_record
 from .read import Run
-from .recorded_members import knows_all_members, without_removed_hosts
 
 
 def write(writes: Writes, given: ClusterInput, directory: Directory) -> None:
@@ -32,12 +30,8 @@ def write(writes: Writes, given: ClusterInput, directory: Directory) -> None:
     cluster, common = given.cluster, cluster_values(given.cluster.specs)
     if writes.assigns_ca_directory:
         assign_directory(common.tls_dir, cluster.owner)
-    if writes.updates_record:
-        update_record(cluster, writes.leaving_hosts)
-    if writes.cas is not None or writes.operator_urls is not None:
-        # A later run does not use CAs in a directory without an owner.
-        owner = without_removed_hosts(cluster.owner, cluster, writes.leaving_hosts)
-        claim(common.tls_dir, owner, complete=knows_all_members(cluster, writes.leaving_hosts))
+    for path, observed in writes.observations.items():
+        update_record(path, observed)
     if writes.cas is not None:
         directory.apply(writes.cas, given.now)
         return

@@ -94,7 +94,7 @@ def find_ca_directory(
         path = os.path.abspath(os.path.expanduser(path))
     note_on = functools.partial(_new_machines_note, cluster=cluster, restored=restored, open_directory=open_directory)
     known_to_members = [certificate for text in accepted for certificate in certificates.read_certificates(text)]
-    owner = read_owner(path) if is_default_directory(path, cluster) else None
+    owner = read_owner(path) if is_default_directory(path, cluster.cluster) else None
     if directory.is_chosen and not (owner and belongs_to_other_inventory(cluster, read_directory(path))):
         return ClusterCADirectory(
             path, note="" if _client_trust(open_directory(path)) else note_on(path), is_assigned=True
@@ -172,7 +172,7 @@ def _new_machines_note(
 
     :param restored: the cluster whose snapshot is being restored, or ``None`` if the run restores nothing.
     """
-    if cluster.ids or not is_default_directory(path, cluster):
+    if cluster.ids or not is_default_directory(path, cluster.cluster):
         return ""
     if _client_trust(open_directory(path)) is None:
         return _NEW_CAS_NOTE.format(path=path) if restored else ""

@@ -13,10 +13,11 @@ import functools
 import typing as t
 
 from ...module_utils._core.errors import QuorumError
-from ...module_utils._core.identity import Identity
 from .._ansible.compat import raw_variables
 from .._ansible.hosts import OBSERVED
-from .._controller_state.ownership import forget_members, record_compaction, record_first_start, record_successor_id
+from .._controller_state.ownership import is_default_directory
+from .._controller_state.record_events import RestoreBegun, StepDone
+from .._controller_state.record_writer import update_record
 from .._desired.compaction import FROM_REPOSITORY, with_described_compaction
 from .._desired.tls import parse_member_lifetime
 from .._planner.plan import CERTIFY, RESTORE, HostPlan, HostStep, Step
@@ -77,8 +78,7 @@ def run_step(request: TurnRequest, variables: t.Mapping[str, t.Any], io: TurnIo)
         return {"failed": True, "left": True, "msg": message}
 
     if step.action == RESTORE and request.phase != "wait" and not request.check_mode:
-        with contextlib.suppress(QuorumError):  # a recovery must not depend on this record, see ``recorded_ids``
-            record_successor_id(plan.spec["backup_fetch_dir"], plan.cluster, plan.member["cluster_id"])
+        _record_restore(plan)
     if step.action == RESTORE and plan.spec["compaction_origin"] == FROM_REPOSITORY:
         plan = _with_compaction_of_snapshot(plan, host_step, variables)
     has_discovery_login = request.discovery_password and plan.spec["discovery_user"]
@@ -103,11 +103,10 @@ def run_step(request: TurnRequest, variables: t.Mapping[str, t.Any], io: TurnIo)
         result["described"] = {"compaction": result["snapshot"].get("compaction")}
 
     warnings = warn_of_missing_release(result) if request.check_mode else []
-    if _shows_new_cluster(plan, step, request, result):
-        warnings += _record_first_start(plan, str(result.get("cluster_id") or ""), io)
-    if step.starts and _has_healthy_server(request, result) and not request.check_mode:
-        _forget_outdated_entries(plan, request.number, io)
-        _record_compaction(plan, request.number, str(result.get("cluster_id") or plan.member["cluster_id"]), io)
+    is_first_start = _shows_new_cluster(plan, step, request, result)
+    if is_first_start or (step.starts and _has_healthy_server(request, result) and not request.check_mode):
+        cluster_id = str(result.get("cluster_id") or plan.member.get("cluster_id", ""))
+        warnings += _record_step(plan, request.number, cluster_id, is_first_start=is_first_start)
     if warnings:
         result["warnings"] = [*result.get("warnings", ()), *warnings]
     outcome = "\n".join(
@@ -123,7 +122,7 @@ def _run_and_record_removal(call: Call, *, plan: HostPlan, number: int, io: Turn
     """Run a call, and record the removal of a member at once, because the rest of the step may fail."""
     result = io.run_module(call)
     if call.module == "member" and call.options["state"] == "absent" and _has_succeeded(result):
-        _forget_outdated_entries(plan, number, io)
+        _record_step(plan, number)
     return result
 
 
@@ -185,39 +184,26 @@ def _has_succeeded(result: t.Mapping[str, t.Any]) -> bool:
     return not (result.get("failed") or result.get("unreachable"))
 
 
-def _find_record_directory(plan: HostPlan, io: TurnIo) -> str:
-    """Return the directory with the cluster's record, or an empty string if the cluster has no record."""
-    tls_dir, record_dir = str(plan.spec["tls_dir"]), str(plan.spec["record_dir"])
-    # Without managed TLS, tls_dir may belong to a cluster of the same name.
-    return record_dir or (tls_dir if plan.certificate_files and io.open_ca_directory(tls_dir).is_kept else "")
+def _record_restore(plan: HostPlan) -> None:
+    """Record the new ID before a restore replaces any data. ``_backups/recorded_ids.py`` gives the reason."""
+    directory = plan.spec["backup_fetch_dir"]
+    if is_default_directory(directory, plan.cluster):
+        with contextlib.suppress(QuorumError):  # a recovery must not depend on this record
+            update_record(directory, RestoreBegun(plan.cluster, plan.member["cluster_id"]))
 
 
-def _forget_outdated_entries(plan: HostPlan, number: int, io: TurnIo) -> None:
-    """Delete from the cluster's record what the step in the turn ``number`` has outdated."""
-    outdated = plan.outdated_entries[number] if plan.outdated_entries else Identity()
-    with contextlib.suppress(QuorumError):  # a running cluster does not depend on its record
-        directory = _find_record_directory(plan, io) if outdated.members or outdated.addresses else ""
-        if directory:
-            forget_members(directory, plan.cluster, outdated)
+def _record_step(plan: HostPlan, number: int, cluster_id: str = "", *, is_first_start: bool = False) -> list[str]:
+    """Record the effect of the step in the turn ``number``. Return a warning if a new cluster was not recorded.
 
-
-def _record_compaction(plan: HostPlan, number: int, cluster_id: str, io: TurnIo) -> None:
-    """Record the compaction that the members have after the step in the turn ``number``."""
-    compaction = plan.compactions[number] if plan.compactions else None
-    with contextlib.suppress(QuorumError):  # a running cluster does not depend on its record
-        directory = _find_record_directory(plan, io) if compaction is not None else ""
-        if directory:
-            record_compaction(directory, cluster_id, compaction)
-
-
-def _record_first_start(plan: HostPlan, cluster_id: str, io: TurnIo) -> list[str]:
-    """Record that a new cluster serves. Return errors as warnings, because the member is already healthy."""
+    :param cluster_id: the cluster in which the step's server has become healthy.
+    """
+    if not plan.record_dir:
+        return []
+    done = StepDone(plan.cluster, plan.outdated_entries[number], cluster_id, plan.compactions[number], is_first_start)
     try:
-        directory = _find_record_directory(plan, io)
-        if directory:
-            record_first_start(directory, plan.cluster, cluster_id)
-    except QuorumError as error:
-        return [f"The ID of the cluster {plan.cluster} was not recorded: {error}"]
+        update_record(plan.record_dir, done)
+    except QuorumError as error:  # a running cluster does not depend on its record
+        return [f"The ID of the cluster {plan.cluster} was not recorded: {error}"] if is_first_start else []
     return []
 
 

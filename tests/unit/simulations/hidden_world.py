@@ -30,11 +30,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Qu
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Desired, ObservedHost
 from ansible_collections.quorum.etcd.plugins.plugin_utils._backups.restore_source import find_source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import (
-    claim,
     find_cluster_directory,
     with_recorded_ids,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership_evidence import NamedCluster
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.record_writer import claim
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import cluster_identity
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.maintenance.reboots import Group, Place, plan_reboots
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (

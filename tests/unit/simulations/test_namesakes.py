@@ -49,12 +49,16 @@ from ansible_collections.quorum.etcd.plugins.module_utils._dns.names.usage impor
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.dns_group import marker_path
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.cluster_records import ClusterRecords
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import (
-    claim,
-    claim_snapshot_directory,
     find_cluster_directory,
     snapshot_copy_directory,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership_evidence import NamedCluster
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.record_events import Observed
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.record_writer import (
+    claim,
+    claim_snapshot_directory,
+    update_record,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import render_schedule_files as files_of
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.remedies.decide import Attempt
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.remedies.inventory import Inventory
@@ -91,9 +95,9 @@ def records(place: Path) -> None:
         inventory = place / cluster.inventories[0]
         inventory.touch()
         found.append(ClusterRecords(cluster, "", f"{place}/.etcd/backups/etcd", (str(inventory),)))
-        found[-1].write(found[-1].choose_directory(uses_tls_dir=False), complete=True)
-    found[0].mark_destroyed()
-    assert [each.find_lost_cluster() is None for each in found] == [True, False]
+        directory = found[-1].choose_directory(uses_tls_dir=False)
+        update_record(directory, Observed(found[-1].identify_in(directory)))
+    assert [[copy.owner.ids for copy in each.list_copies()] for each in found] == [[cluster.ids] for cluster in BOTH]
 
 
 def remedies(place: Path) -> None:

@@ -19,8 +19,8 @@ from cryptography import x509
 from cryptography.x509.oid import ExtendedKeyUsageOID
 
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state import ownership
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership_evidence import NamedCluster
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.record_writer import claim
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls import certificates
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.application import validate_names
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import Directory, Update
@@ -273,7 +273,7 @@ def test_the_inventory_selects_the_ca_among_clusters_of_one_name(application: Ap
     for name, address in (("etcd", "10.0.0.1"), ("etcd-2", "10.0.1.1")):
         directory = default.with_name(name)
         Directory(str(directory)).apply(Update("etcd"), NOW)
-        ownership.claim(str(directory), NamedCluster((), (f"{address}:2380",), ("etcd1",), "etcd", (f"{name}.yml",)))
+        claim(str(directory), NamedCluster((), (f"{address}:2380",), ("etcd1",), "etcd", (f"{name}.yml",)))
         authorities[address] = (directory / "ca.crt").read_text()
     application.authority = default
     for address, authority in authorities.items():

@@ -22,13 +22,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import R
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible import output
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import rescued_failure_digest
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import (
-    change_owner,
-    claim,
     read_owner,
     read_recorded_ids,
-    record_ids,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership_evidence import NamedCluster
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.record_events import IdsReported, Observed
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.record_writer import claim, update_record
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostStep, Source, Step, StepAction
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import (
     BackupOptions,
@@ -221,16 +220,18 @@ def test_only_keys_that_the_plan_has_created_with_the_release_are_signed_without
     assert certificate.public_key() == load_pem_public_key(key.encode())
 
 
-def bootstrap(tls_dir: Path, *, check_mode: bool = False, **plan: t.Any) -> dict[str, t.Any]:
-    """Run the turn that starts a cluster with managed TLS and the ID ``c1``."""
+def record_in(directory: Path) -> dict[str, t.Any]:
+    """Return the fields with which a plan of one turn updates the record in a directory."""
+    return {"record_dir": str(directory), "outdated_entries": [{}], "compactions": [None]}
+
+
+def bootstrap(directory: Path, *, check_mode: bool = False, **plan: t.Any) -> dict[str, t.Any]:
+    """Run the turn that starts a cluster with the ID ``c1``."""
     known = variables(Step("etcd1", "bootstrap", "x", bootstrap={}))
-    known["planned"].update({"certificate_files": {"path": "/etc/etcd/tls"}, **plan})
-    known["planned"]["spec"].update(tls_dir=str(tls_dir), record_dir="")
+    known["planned"].update({**record_in(directory), **plan})
     turn = Turn([{"cluster_id": "c1"}])
-    turn._loader = turn._templar = t.cast("t.Any", None)
     turn._task.check_mode = check_mode
-    with mock.patch(f"{ActionModule.__module__}.open_ca_directory", return_value=Directory(str(tls_dir))):
-        return turn.run(task_vars=known)
+    return turn.run(task_vars=known)
 
 
 @pytest.mark.parametrize(
@@ -239,7 +240,7 @@ def bootstrap(tls_dir: Path, *, check_mode: bool = False, **plan: t.Any) -> dict
         pytest.param((), {}, ("c1",), id="new cluster"),
         pytest.param(("c0",), {}, ("c1",), id="destroyed predecessor"),
         pytest.param((), {"check_mode": True}, (), id="check mode"),
-        pytest.param(("c0",), {"certificate_files": {}}, ("c0",), id="same name without TLS"),
+        pytest.param(("c0",), {"record_dir": ""}, ("c0",), id="no record"),
         pytest.param(("c0",), {"cluster": "events"}, ("c0",), id="shared directory"),
     ],
 )
@@ -272,7 +273,7 @@ def test_a_restore_records_the_id_of_a_successor_even_if_the_start_fails(
     assert turn.run(task_vars=known)["failed"]
     assert read_recorded_ids(previous, directory) == expected_ids
 
-    record_ids(directory, NamedCluster((new_id, "c1"), cluster="etcd"))
+    update_record(directory, IdsReported(NamedCluster((new_id, "c1"), cluster="etcd")))
     assert read_recorded_ids(previous, directory) == (new_id, "c1"), "the ID of a finished restore comes first"
 
 
@@ -280,10 +281,10 @@ def test_a_restore_records_the_id_of_a_successor_even_if_the_start_fails(
 def test_a_resumed_bootstrap_is_recorded_once_a_member_is_healthy(
     tmp_path: Path, result: dict[str, t.Any], has_data: bool
 ) -> None:
-    change_owner(str(tmp_path), lambda _owner: NamedCluster(("c1",), cluster="etcd", is_empty=True))
+    update_record(str(tmp_path), Observed(NamedCluster(("c1",), cluster="etcd", is_empty=True)))
     known = variables(Step("etcd1", "start", "x", bootstrap={}))
     known["planned"]["kind"] = "resume"
-    known["planned"]["spec"].update(tls_dir="", record_dir=str(tmp_path))
+    known["planned"].update(record_in(tmp_path))
     Turn([result]).run(task_vars=known)
     assert read_owner(str(tmp_path)) == NamedCluster(("c1",), cluster="etcd", is_empty=not has_data)
 

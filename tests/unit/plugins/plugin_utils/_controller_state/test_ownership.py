@@ -21,23 +21,26 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state import ownership
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state import record_writer
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import (
     OWNER_FILE,
-    assign_directory,
-    claim,
-    claim_snapshot_directory,
     directory_of_copy,
     directory_of_play,
     find_cluster_directory,
     read_owner,
     read_recorded_ids,
-    record_ids,
-    render_owner,
     snapshot_copy_directory,
     with_recorded_ids,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership_evidence import NamedCluster
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.record_events import IdsReported, Observed
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.record_writer import (
+    assign_directory,
+    claim,
+    claim_snapshot_directory,
+    render_owner,
+    update_record,
+)
 from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 PRODUCTION = NamedCluster((), ("10.0.0.1:2380", "10.0.0.2:2380"), ("etcd1", "etcd2"), "etcd", ("prod.yml",))
@@ -426,7 +429,10 @@ def test_a_recreated_cluster_does_not_inherit_the_recorded_ids(controller: Contr
 def test_a_run_with_absent_hosts_leaves_the_record_unchanged(controller: Controller) -> None:
     controller.run(formed(PRODUCTION, "c1"))
     text = controller.text()
-    claim(f"{controller.top}/.etcd/pki/etcd", formed(PRODUCTION, "c1", addresses=("10.0.0.1:2380",)), complete=False)
+    update_record(
+        f"{controller.top}/.etcd/pki/etcd",
+        Observed(formed(PRODUCTION, "c1", addresses=("10.0.0.1:2380",)), is_complete=False),
+    )
     assert controller.text() == text
 
 
@@ -476,7 +482,7 @@ def test_ids_are_recorded_for_hosts_that_have_missed_them(tmp_path: Path) -> Non
     path = f"{tmp_path}/.etcd/backups/etcd"
     lost = NamedCluster(("a1",), ("10.0.0.1:2380",), ("fra1",), "etcd")
     for ids in (("a2", "a1"), ("a3", "a2"), ("b1",)):
-        record_ids(path, NamedCluster(ids, ("10.0.1.1:2380",), ("ams1",), "etcd"))
+        update_record(path, IdsReported(NamedCluster(ids, ("10.0.1.1:2380",), ("ams1",), "etcd")))
     assert read_recorded_ids(lost, path) == ("a3", "a2", "a1")
 
 
@@ -576,7 +582,7 @@ def test_a_cluster_does_not_get_the_recorded_ids_of_another_cluster(backups: str
 
 def test_a_record_in_a_chosen_directory_is_never_changed(tmp_path: Path) -> None:
     (tmp_path / OWNER_FILE).write_text(render_owner(formed(PRODUCTION, "c1")))
-    record_ids(str(tmp_path), formed(PRODUCTION, "c2", "c1"))
+    claim(str(tmp_path), formed(PRODUCTION, "c2", "c1"))
     assert read_owner(str(tmp_path)) == formed(PRODUCTION, "c1")
 
 
@@ -589,7 +595,7 @@ def test_some_hosts_only_change_the_current_id_to_its_successor(
     pki: str, reported: tuple[str, ...], expected: tuple[str, ...]
 ) -> None:
     claim(pki, formed(PRODUCTION, "c2", "c1"))
-    claim(pki, formed(PRODUCTION, *reported, addresses=PRODUCTION.addresses[:1]), complete=False)
+    update_record(pki, Observed(formed(PRODUCTION, *reported, addresses=PRODUCTION.addresses[:1]), is_complete=False))
     assert read_owner(pki) == formed(PRODUCTION, *expected)
 
 
@@ -600,13 +606,13 @@ def test_a_record_of_release_3_0_with_its_place_in_the_repository_opens(pki: str
     assert read_owner(pki) == formed(PRODUCTION, "c1")
 
 
-@pytest.mark.parametrize("record", [claim, record_ids])
+@pytest.mark.parametrize("event", [Observed, IdsReported])
 def test_a_current_record_needs_no_lock(
-    pki: str, monkeypatch: pytest.MonkeyPatch, record: t.Callable[[str, NamedCluster], None]
+    pki: str, monkeypatch: pytest.MonkeyPatch, event: type[Observed | IdsReported]
 ) -> None:
     claim(pki, formed(PRODUCTION, "c1"))
-    monkeypatch.setattr(ownership, "locked_directory", lambda _path: pytest.fail("the run waits for other runs"))
-    record(pki, formed(PRODUCTION, "c1"))
+    monkeypatch.setattr(record_writer, "locked_directory", lambda _path: pytest.fail("the run waits for other runs"))
+    update_record(pki, event(formed(PRODUCTION, "c1")))
     assert read_owner(pki) == formed(PRODUCTION, "c1")
 
 
@@ -623,13 +629,13 @@ def test_no_id_is_lost_if_the_record_changes_while_a_run_waits_for_the_lock(
         return contextlib.nullcontext()
 
     claim(backups, formed(PRODUCTION, "c1"))
-    monkeypatch.setattr(ownership, "locked_directory", change_and_lock)
-    record_ids(backups, formed(PRODUCTION, "c3", "c1"))
+    monkeypatch.setattr(record_writer, "locked_directory", change_and_lock)
+    update_record(backups, IdsReported(formed(PRODUCTION, "c3", "c1")))
     assert read_recorded_ids(formed(PRODUCTION, "c1"), backups) == ids
 
 
 def test_a_run_with_absent_hosts_claims_a_directory_without_a_record(pki: str) -> None:
-    claim(pki, PRODUCTION, complete=False)
+    update_record(pki, Observed(PRODUCTION, is_complete=False))
     assert read_owner(pki) == PRODUCTION
 
 

@@ -17,12 +17,16 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedHost, encode
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import record_first_start
+from ansible_collections.quorum.etcd.plugins.module_utils._core.unconfigured_data import UnconfiguredData
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.record_events import StepDone
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.record_writer import update_record
+from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.plan_options import plan_options
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import DESTROY
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused
 from ansible_collections.quorum.etcd.plugins.plugin_utils._run.decision import Decision
-from ansible_collections.quorum.etcd.plugins.plugin_utils._run.lost_clusters import record_destruction
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.locate import record_destruction
 from ansible_collections.quorum.etcd.plugins.plugin_utils._run.plan_cluster import plan_cluster
-from ansible_collections.quorum.etcd.plugins.plugin_utils._run.read import Run
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.read import Run, read_cluster, read_input
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import Directory
 from ansible_collections.quorum.etcd.tests.unit.plugins.action import planning
 
@@ -80,8 +84,8 @@ class Project:
 
     def create(self, cluster_id: str = "c1") -> None:
         """Plan a bootstrap, and record its success as the turn does."""
-        spec = self.plan().parts[f"{self.prefix}1"]["spec"]
-        record_first_start(spec["record_dir"] or spec["tls_dir"], "etcd", cluster_id)
+        directory = self.plan().parts[f"{self.prefix}1"]["record_dir"]
+        update_record(directory, StepDone("etcd", cluster_id=cluster_id, is_first_start=True))
 
     def destroy(self, *, named: str = "etcd", excluded: int = 0) -> None:
         run = self.with_fields(destroy=[named]).make_run(excluded=excluded)
@@ -182,6 +186,18 @@ def test_only_a_complete_destruction_of_this_cluster_counts(project: Project) ->
     project.destroy(excluded=1)
     dataclasses.replace(project, inventory="prod/staging.yml", network=1).destroy()
     assert project.is_refused()
+
+
+def test_a_destroyed_clusters_id_identifies_its_moved_data_but_no_kept_disk(project: Project) -> None:
+    project.create()
+    project.destroy()
+    observed = planning.observe(planning.world())
+    data = dataclasses.replace(observed["etcd1"].data, state="initialised", member_id="a", cluster_id="c1")
+    internal = dataclasses.replace(observed["etcd1"].internal, unconfigured_data=UnconfiguredData())
+    kept = {**observed, "etcd1": dataclasses.replace(observed["etcd1"], data=data, internal=internal)}
+    for run, expected in ((project.make_run()._replace(operation=DESTROY), ("c1",)), (project.make_run(kept), ())):
+        cluster = read_input(read_cluster("etcd", run, 0), run).cluster
+        assert plan_options(cluster, ()).recorded_ids == expected
 
 
 def test_a_failed_first_bootstrap_can_be_repeated(project: Project) -> None:

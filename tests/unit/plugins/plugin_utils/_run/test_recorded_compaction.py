@@ -6,11 +6,6 @@
 
 from __future__ import annotations
 
-import dataclasses
-import json
-import typing as t
-from pathlib import Path
-
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
@@ -20,6 +15,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedService,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.compaction import RETENTION
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.record import Record
 from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.cluster import Cluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._run.compaction import with_compaction
 from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import make_system
@@ -36,16 +32,14 @@ def reimaged(member_id: str) -> ObservedHost:
 @pytest.mark.parametrize(
     ("record", "expected"),
     [
-        pytest.param({"ids": ["c1", "c0"], "compaction": RECORDED}, RECORDED, id="current ID"),
-        pytest.param({"ids": ["c2", "c1"], "compaction": RECORDED}, None, id="previous ID"),
-        pytest.param({"ids": [], "compaction": RECORDED}, None, id="no ID"),
-        pytest.param({"ids": ["c1"]}, None, id="earlier release"),
-        pytest.param({"ids": ["c1"], "compaction": "8h"}, None, id="damaged"),
+        pytest.param(Record(("c1", "c0"), compaction=RECORDED), RECORDED, id="current ID"),
+        pytest.param(Record(("c2", "c1"), compaction=RECORDED), None, id="previous ID"),
+        pytest.param(Record(("c1",)), None, id="earlier release"),
+        pytest.param(Record(("c1",), compaction={RETENTION: "soon"}), None, id="invalid"),
     ],
 )
-def test_reimaged_hosts_follow_the_record(tmp_path: Path, record: t.Any, expected: dict[str, str] | None) -> None:
-    (tmp_path / "cluster.json").write_text(json.dumps(record))
-    specs = tuple(dataclasses.replace(spec(number), tls_dir=str(tmp_path)) for number in (1, 2, 3))
+def test_reimaged_hosts_follow_the_record(record: Record, expected: dict[str, str] | None) -> None:
+    specs = tuple(spec(number) for number in (1, 2, 3))
     observed = {f"etcd{number}": reimaged(number) for number in "123"}
-    cluster = with_compaction(Cluster("etcd", specs, observed, (), (), later=(specs,)))
+    cluster = with_compaction(Cluster("etcd", specs, observed, (), (), later=(specs,), record=record))
     assert [own.compaction for own in (*cluster.specs, *cluster.later[0])] == [expected] * 6

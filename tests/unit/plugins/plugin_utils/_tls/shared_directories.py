@@ -8,11 +8,11 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import (
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership_evidence import NamedCluster
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.record_writer import (
     assign_directory,
     render_owner,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership_evidence import NamedCluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import Directory
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.shared import ClusterCADirectory, find_ca_directory
 

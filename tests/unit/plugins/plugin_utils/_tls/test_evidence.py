@@ -22,11 +22,8 @@ from cryptography.hazmat.primitives.asymmetric import ec, ed25519
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedHost, ObservedPath
 from ansible_collections.quorum.etcd.plugins.plugin_utils._backups.backup_directory import with_own_backup_directory
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import (
-    OWNER_FILE,
-    assign_directory,
-    claim,
-)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import OWNER_FILE
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.record_writer import assign_directory, claim
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.cluster import Cluster as HostsOfCluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls import certificates

@@ -20,8 +20,9 @@ from cryptography import x509
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
 from ansible_collections.quorum.etcd.plugins.plugin_utils._backups.backup_directory import with_own_backup_directory
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import claim, read_owner
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import read_owner
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership_evidence import NamedCluster
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.record_writer import claim
 from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.cluster import Cluster as HostsOfCluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls import certificates, shared

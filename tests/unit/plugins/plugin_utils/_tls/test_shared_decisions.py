@@ -13,12 +13,9 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import (
-    OWNER_FILE,
-    claim,
-    read_owner,
-)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import OWNER_FILE, read_owner
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership_evidence import NamedCluster
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.record_writer import claim
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import Directory, Update
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.operator import write_operator_files
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.shared import ClusterCADirectory

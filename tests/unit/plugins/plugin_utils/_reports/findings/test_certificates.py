@@ -21,8 +21,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedProcess,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import KnownHost, PlayHost
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import claim
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership_evidence import NamedCluster
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.record_writer import claim
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.collect import CaAccess, build_status
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import ClusterStatus
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls import certificates

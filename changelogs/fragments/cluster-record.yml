@@ -9,3 +9,6 @@ bugfixes:
   - >-
     ``cluster.json`` only records a compaction once the members have it. After ``--tags install`` or a failed run, kept
     disks could start with a retention that no member had, and discard their history.
+  - >-
+    Destroying a drill that was restored without ``etcd_restore_as=copy`` no longer records its original as destroyed.
+    An empty cluster could then replace the original without consent.

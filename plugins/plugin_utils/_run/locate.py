@@ -68,8 +68,12 @@ def record_destruction(
     specs = with_shared_directories([spec for spec in found if spec is not None])
     if len(specs) < len(found) or not all(name in spec.destroy for spec in specs) or _is_exempt(specs):
         return False
-    for copy in _open_records(name, specs, hosts, variables, is_tls_dir_chosen=is_tls_dir_chosen).list_copies():
-        update_record(copy.directory, Destroyed())
+    records = _open_records(name, specs, hosts, variables, is_tls_dir_chosen=is_tls_dir_chosen)
+    for copy in records.list_copies():
+        # A drill shares an ID with its original, and a replaced cluster with its successor.
+        is_relative = copy.owner.shares_id(records.cluster) and copy.owner.ids[0] != records.cluster.ids[0]
+        if not (copy.is_foreign and is_relative):
+            update_record(copy.directory, Destroyed())
     return True
 
 

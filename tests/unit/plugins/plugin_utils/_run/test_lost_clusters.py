@@ -87,8 +87,10 @@ class Project:
         directory = self.plan().parts[f"{self.prefix}1"]["record_dir"]
         update_record(directory, StepDone("etcd", cluster_id=cluster_id, is_first_start=True))
 
-    def destroy(self, *, named: str = "etcd", excluded: int = 0) -> None:
-        run = self.with_fields(destroy=[named]).make_run(excluded=excluded)
+    def destroy(
+        self, observed: t.Mapping[str, ObservedHost] | None = None, *, named: str = "etcd", excluded: int = 0
+    ) -> None:
+        run = self.with_fields(destroy=[named]).make_run(observed, excluded=excluded)
         record_destruction("etcd", run.hosts, run.variables, is_tls_dir_chosen=False)
 
     def is_refused(self, observed: t.Mapping[str, ObservedHost] | None = None, *, check_mode: bool = False) -> bool:
@@ -198,6 +200,17 @@ def test_a_destroyed_clusters_id_identifies_its_moved_data_but_no_kept_disk(proj
     for run, expected in ((project.make_run()._replace(operation=DESTROY), ("c1",)), (project.make_run(kept), ())):
         cluster = read_input(read_cluster("etcd", run, 0), run).cluster
         assert plan_options(cluster, ()).recorded_ids == expected
+
+
+def test_the_destruction_of_a_drill_leaves_its_original_recorded(project: Project) -> None:
+    project.create("c1")
+    drill = dataclasses.replace(project, inventory="prod/drill.yml", network=1)
+    restored = {
+        name: dataclasses.replace(host, data=dataclasses.replace(host.data, former_ids=("c1",)))
+        for name, host in planning.observe(planning.world(formed=True)).items()
+    }
+    drill.destroy(restored)
+    assert project.is_refused()
 
 
 def test_a_failed_first_bootstrap_can_be_repeated(project: Project) -> None:

@@ -256,8 +256,8 @@ class PlanOptions:
     :ivar backup_dirs: the directory for snapshots, by host.
     :ivar backup_keeps: the value of etcd_backup_keep, by host.
     :ivar lost_cluster: a clause that says how the controller knows that the cluster has had data; otherwise empty.
-    :ivar recorded_ids: the cluster's IDs in the controller's record, with the current ID first. They are only read if
-        a host has data without a configuration, or moved data.
+    :ivar recorded_ids: the cluster's IDs in the controller's record, with the current ID first. They are only set for
+        a destruction, or if a host has data without a configuration and no quorum is observed.
     :ivar peer_cas: the collection's CAs for peers in PEM format; empty if it does not manage the certificates.
     :ivar start_empty: the names of the lost clusters that an empty cluster may replace.
     :ivar old_machines_gone: the names of the clusters whose members may start on new machines without a quorum.

@@ -34,7 +34,9 @@ _DATA_FIELDS = (
 def as_decommissioned(observed: ObservedHost) -> ObservedHost:
     """Return the observation that a host would give after it is decommissioned."""
     ports = {port for _address, port in listen_addresses(observed.files.unit or "", observed.running)}
-    missing_mounts = () if observed.data.initialised else observed.data.missing_mounts
+    # The mounts are not examined for a member's own data, which shows that its file system is mounted.
+    has_own_data = observed.data.initialised and not observed.data.unused
+    missing_mounts = () if has_own_data else observed.data.missing_mounts
     return dataclasses.replace(
         observed,
         service=dataclasses.replace(_clear(observed.service, _SERVICE_FIELDS), exists=False),

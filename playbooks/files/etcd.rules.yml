@@ -205,7 +205,8 @@ groups:
           finding: versions-differ
         annotations:
           summary: "The etcd cluster {{ $labels.cluster }}: members have different versions."
-          description: Run quorum.etcd.site for all members.
+          description: >-
+            Set etcd_version to the version that all members should have, and run quorum.etcd.site for all members.
       - alert: etcdOpenFilesHigh
         expr: process_open_fds{job="etcd"} / process_max_fds{job="etcd"} > 0.8
         for: 5m

@@ -136,6 +136,8 @@ PARTS = (
             "tests/unit/simulations/test_cloud.py",
             "tests/unit/simulations/test_reports.py",
             "tests/unit/simulations/test_rounds.py",
+            "tests/unit/simulations/test_copied_disks.py",
+            "tests/unit/simulations/test_record.py",
             variables=["HYPOTHESIS_PROFILE=search"],
         ),
     ),

@@ -87,7 +87,7 @@ def test_a_private_directory_stays_private_until_its_owner_shares_it(project: Pa
     project.chmod(0o2775)
     run_site(project, ANN, rotates=True)
     private = project / ".etcd/pki/etcd"
-    with pytest.raises(InvalidInput, match=f"{private}, "):
+    with pytest.raises(InvalidInput, match=f"{private} on the controller"):
         run_site(project, BOB)
 
     def follow(*command: str) -> None:

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._core.duration import format_duration
+from ...module_utils._core.duration import format_duration, parse_duration
 from ...module_utils._core.model import ObservedHost, ValidationError
 from .._desired.backup import check_schedule, timer_options, wants_default_schedule
 from .._desired.errors import make_validation_error
@@ -41,18 +41,18 @@ def plan_schedule(
 
 
 def choose_retention_options(spec: MemberSpec, cluster: t.Iterable[ObservedHost]) -> dict[str, t.Any]:
-    """Return the options with which the module ``snapshot`` expires nothing that an installed schedule keeps.
+    """Return the options with which the module ``snapshot`` expires nothing that a schedule or the variable keeps.
 
     The run may lack the variables that the schedules were installed with. The schedules of all hosts count, because
-    the members share their repository.
+    the members share their repository. The default schedule has a retention even if the variable is empty.
     """
     schedules = [observed.schedule for observed in cluster if observed.schedule is not None]
-    if not schedules:
+    if not schedules or not spec.backup_keep:
         return {"keep": spec.backup_keep}
     if not all(schedule.keep for schedule in schedules):  # backup.json is damaged, so the retention is unknown
         return {}
     return {
-        "keep": format_duration(max(schedule.keep for schedule in schedules)),
+        "keep": format_duration(max(parse_duration(spec.backup_keep), *(schedule.keep for schedule in schedules))),
         "internal": {
             "schedule_every_seconds": min((each.every for each in schedules if not each.default), default=0),
             "has_default_schedule": any(schedule.default for schedule in schedules),

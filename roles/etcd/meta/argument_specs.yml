@@ -743,8 +743,8 @@ argument_specs:
             and uploads other snapshots to delete them.
           - The WAL archive stays for one more O(etcd_backup_every). After a long downtime of a host, its backups stay
             longer.
-          - The playbook C(quorum.etcd.backup) expires backups with the retention of the installed schedule, and only
-            uses this variable if the cluster has no schedule.
+          - The playbook C(quorum.etcd.backup) expires backups with the retention of the installed schedule, or with
+            this variable if that is longer. If the variable is empty, the playbook expires nothing.
         type: str
         default: 7d
       etcd_backup_dir:

@@ -64,6 +64,20 @@ def test_a_backup_uses_the_installed_retention(open_project: OpenProject, bare_h
     assert (options["keep"], options["internal"]["schedule_every_seconds"]) == ("90d", 3600)
 
 
+def with_default_schedule_and_unlimited_retention(project: Project) -> None:
+    project.variables["etcd_tls"] = False
+    project.prepare(etcd_backup_keep="")
+
+
+@pytest.mark.parametrize(("variable", "keep"), [("", None), ("90d", "90d")])
+def test_a_backup_expires_nothing_that_the_variable_keeps(
+    open_project: OpenProject, variable: str, keep: str | None
+) -> None:
+    project = open_project(with_default_schedule_and_unlimited_retention)
+    assert all(read_schedules(project))
+    assert take_backup(project, etcd_backup_keep=variable).get("keep") == keep
+
+
 def test_a_backup_without_a_schedule_uses_the_variable(open_project: OpenProject) -> None:
     project = open_project(with_forgotten_schedule)
     project.prepare(etcd_backup_every="off")

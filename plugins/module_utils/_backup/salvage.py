@@ -4,7 +4,7 @@
 
 """Create a snapshot from the data of a member whose cluster has lost its quorum, even if the data is damaged.
 
-Only etcd's own tools write to the database. ``etcdutl snapshot restore`` turns a copy of the database into a new data
+Only etcd's own tools change the keys. ``etcdutl snapshot restore`` turns a copy of the database into a new data
 directory, and a temporary etcd server applies the WAL entries that the database lacks. The member's files are only
 read.
 """
@@ -25,6 +25,7 @@ from .._machine.files import list_directory
 from .._machine.owner_files import copy_files
 from .._machine.waiting import attempts
 from .disk_usage import measure_file
+from .restore.raft_index import raise_raft_index
 from .restore_room import require_restore_room
 from .snapshot.binaries import Binaries
 from .snapshot.files import SnapshotError, pack_snapshot
@@ -118,6 +119,7 @@ def _replay(programs: Binaries, recovery: Recovery, directory: str, copy_bytes: 
     require_restore_room(directory, step_bytes, copy_bytes + step_bytes, _STEP)
     data_dir = os.path.join(directory, "data")
     programs.restore(database, data_dir, "--skip-hash-check")
+    raise_raft_index(data_dir, recovery.index)  # the restored members count on from the snapshot's index
     entries = read_entries(recovery.scan, recovery.stretch, recovery.base_index) if recovery.stretch else ()
     apply_requests(programs, data_dir, filter(None, map(_client_request, entries)))
     return max(read_newest_database(data_dir, verifies=False).revision, 1)  # an empty cluster has the revision 1

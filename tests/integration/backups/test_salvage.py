@@ -13,7 +13,10 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.raft_index import raise_raft_index
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.raft_index import (
+    raise_raft_index,
+    read_highest_index,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.salvage import Salvaged, salvage_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.database import open_database
@@ -124,6 +127,7 @@ def test_restored_data_loses_nothing_before_its_first_start(member: Member, tmp_
     raise_raft_index(str(restored), raft_index)
     salvaged, keys = member.salvage(restored)
     assert (keys, salvaged.loss) == (KEYS, "")
+    assert read_highest_index(str(restored.parent / "snapshot.db")) >= raft_index  # the next restore counts on from it
 
 
 @pytest.mark.parametrize("damage", DAMAGES, ids=str)

@@ -36,7 +36,7 @@ from ..._machine.pinned_paths import open_pinned
 
 
 def read_highest_index(snapshot: str) -> int:
-    """Return the raft index of a snapshot, or its revision if a conversion has reset the index."""
+    """Return the raft index of a snapshot, or its revision if another tool has reset the index."""
     with contextlib.closing(Database(snapshot)) as database:
         return max(database.read_index_and_revision())
 

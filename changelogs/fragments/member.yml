@@ -3,8 +3,9 @@ breaking_changes:
   - >-
     ``quorum.etcd.site`` is refused with ``path-untrusted`` if ``etcd_backup_dir``, ``etcd_release_dir`` or
     ``etcd_release_path`` is inside the data directory, ``wal-dir``, or a parent of ``wal-dir`` that etcd can write to.
-    No snapshot could be stored in such a backup directory. Set the variable that the refusal names to a directory
-    elsewhere, such as ``/var/backups/etcd``. The playbooks ``status``, ``restore`` and ``destroy`` are not refused.
+    For ``etcd_backup_dir``, each directory above these counts too if etcd's user owns it. No snapshot could be stored
+    in such a backup directory. Set the variable that the refusal names to a directory elsewhere, such as
+    ``/var/backups/etcd``. The playbooks ``status``, ``restore`` and ``destroy`` are not refused.
 minor_changes:
   - >-
     The plan notes the hosts on which a restart of Docker stops the member although Docker has ``live-restore``. The

@@ -100,7 +100,9 @@ def find_nested_directories(paths: InstancePaths, backup_dir: str) -> tuple[Nest
     directories_of_server = _list_directories_of_server(paths.writable)
     nested = []
     for option, path in directories_of_root.items():
-        parents = [directory for directory in directories_of_server if _leads_through(path, directory)]
+        # A run gives the server's parent directory to root for the configuration or a release, but not for backups.
+        own_parents = _list_parents_of_server(paths) if option == "backup_dir" else []
+        parents = [directory for directory in (*directories_of_server, *own_parents) if _leads_through(path, directory)]
         if parents:
             nested.append(NestedDirectory(option, path, min(parents, key=len)))
     return tuple(nested)
@@ -118,6 +120,14 @@ def _list_directories_of_server(writable: t.Sequence[str]) -> list[str]:
             if not os.path.exists(parent) or (is_changeable_by_others(os.path.realpath(parent)) and not is_shared):
                 directories.append(parent)
     return directories
+
+
+def _list_parents_of_server(paths: InstancePaths) -> list[str]:
+    """Return the directories of the server's user on the way to its data, such as /var/lib/etcd of Debian's package."""
+    with contextlib.suppress(OSError):
+        untrusted = (component for directory in paths.writable for component in iter_untrusted(directory))
+        return [component.path for component in untrusted if component.owner == paths.service_user]
+    return []
 
 
 def _leads_through(path: str, directory: str) -> bool:

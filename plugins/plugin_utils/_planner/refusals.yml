@@ -623,7 +623,8 @@ Data:
     page: |
       A user other than root can modify etcd's configuration or binaries, and
       [could become root](files.md#file-ownership). For the same reason, neither these files nor `etcd_backup_dir` may
-      be inside a directory that etcd writes to: the data directory, `wal-dir`, or the parent of `wal-dir`.
+      be inside a directory that etcd writes to: the data directory, `wal-dir`, or the parent of `wal-dir`. For
+      `etcd_backup_dir`, each directory above these counts too if etcd's user owns it.
     binary:
       reason: &untrusted "{path} on {subject} {problem}, so another user could replace what root reads or runs"
       remedy: "Verify its content, then run `chown -h root: {path}` and `chmod go-w {path}` on that host."

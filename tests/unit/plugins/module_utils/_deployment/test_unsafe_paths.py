@@ -106,6 +106,17 @@ def test_a_directory_of_root_inside_the_data_directory_is_found_before_either_ex
     assert find_nested(root, "data/backups", service_user="root") == {}
 
 
+@pytest.mark.parametrize(("owner", "nested"), [("nobody", {"backup_dir": "home"}), ("root", {})])
+def test_backups_beside_the_data_are_nested_if_etcd_owns_the_parent(
+    root: Path, owner: str, nested: dict[str, str]
+) -> None:
+    Path("home").mkdir()
+    shutil.chown("home", owner)
+    paths = dataclasses.replace(paths_in(root), config_dir=f"{root}/home/etc", writable=(f"{root}/home/default",))
+    found = find_nested_directories(paths, f"{root}/home/backups")
+    assert {directory.option: os.path.relpath(directory.parent) for directory in found} == nested
+
+
 def test_a_link_does_not_hide_a_directory_inside_the_data_directory(root: Path) -> None:
     Path("data").symlink_to("disk")
     assert find_nested(root, "disk/backups") == {"backup_dir": "data"}

@@ -136,14 +136,14 @@ class Database:
     def query(self, name: str, sql: str) -> str:
         return self._cluster.hosts[name].run(f"cd /; runuser -u postgres -- {_PSQL} -c {shlex.quote(sql)}").strip()
 
-    def read_status(self, name: str) -> dict[str, t.Any]:
-        """Return what Patroni says about its server, or an empty dictionary if Patroni does not answer."""
+    def read_status(self, name: str, path: str = "/patroni") -> dict[str, t.Any]:
+        """Return an answer of Patroni's API, by default about its server. Without an answer, the result is empty."""
         address = self._cluster.hosts[name].address
         with contextlib.closing(http.client.HTTPConnection(address, _API_PORT, _API_TIMEOUT_SECONDS)) as connection:
             try:
-                connection.request("GET", "/patroni")
+                connection.request("GET", path)
                 return dict(json.load(connection.getresponse()))
-            except (OSError, http.client.HTTPException):
+            except (OSError, http.client.HTTPException, json.JSONDecodeError):
                 return {}
 
     def read_key(self, name: str) -> str:
@@ -190,7 +190,7 @@ class Database:
             return all(each.get("dcs_last_seen", 0) > since and not each.get("cluster_unlocked") for each in statuses)
 
         wait_until(have_all_seen_leader, "each Patroni has read a leader key from etcd")
-        assert wait_until(lambda: self.read_key("leader"), "etcd has the leader key") == self.primary
+        assert wait_until(self._list_leaders, "the holder of the leader key is listed") == [self.primary]
         self.let_replicas_catch_up()
         assert wait_until(self._find_followed_primary, "the replicas follow a primary") == self.primary
         earlier_rows = self._read_committed_rows()
@@ -199,6 +199,10 @@ class Database:
         promotions = self._count_promotions()
         print(f"{len(self._committed_rows)} committed rows, {len(lost_rows)} lost rows, {promotions} promotions")
         assert (len(lost_rows), promotions) == (0, self.requested_promotions)
+
+    def _list_leaders(self) -> list[str]:
+        members = self.read_status(self.primary, "/cluster").get("members", ())
+        return [member["name"] for member in members if member["role"] == "leader"]
 
     def _assert_no_further_promotion(self) -> None:
         assert self._count_promotions() <= self.requested_promotions, "the test has not asked for this promotion"

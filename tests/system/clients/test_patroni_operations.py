@@ -180,6 +180,9 @@ def test_patroni_rebuilds_its_keys_in_an_empty_cluster(project: Project) -> None
     project.database.configure("postgresql.parameters.work_mem=7MB")
     project.change_hands()
     project.lose_etcd(project.cluster.members)
+    # With backups of the lost cluster, later restores would ask which cluster is meant.
+    for backup in project.cluster.directory.glob(".etcd/backups/etcd/*.db*"):
+        backup.unlink()
     _restore_survivors, start_empty, turn_authentication_on = PLAYBOOK_COMMANDS[RECOVER]
     project.play(start_empty)
     assert project.read_marker() == ""

@@ -50,7 +50,9 @@ def find_survivor_source(observed: ObservedHosts, history: History, named: str, 
         listed = ", ".join(f"{data.cluster_id} on {host}" for host, data in data_by_host.items())
         raise make_fatal_error("etcd_restore/clusters", listed=listed)
     newest = {host: _end_of(data) for host, data in data_by_host.items() if data.cluster_id == newest_id}
-    host = max(newest, key=newest.__getitem__)
+    # Outdated disks that have elected a leader have a higher term than the disk with the acknowledged writes.
+    commit_index = max(data_by_host[host].commit_index for host in newest)
+    host = max(newest, key=lambda host: (newest[host].index >= commit_index, newest[host]))
     end = newest[host]
     salvage = data_by_host[host].salvage
     text = f"the surviving data on {host} (term {end.term}, index {end.index:,})"

@@ -53,6 +53,12 @@ def test_a_database_without_a_wal_competes_with_intact_data(index: int, host: st
     assert source.loss, "the lost WAL may have had later entries"
 
 
+@pytest.mark.parametrize(("commit_index", "host"), [(14, "etcd1"), (49, "etcd3")])
+def test_a_higher_term_only_wins_against_uncommitted_entries(commit_index: int, host: str) -> None:
+    scene = stopped_at(15).change_all("data", last_term=3, commit_index=14)
+    assert choose(scene.change(3, "data", last_term=2, last_index=50, commit_index=commit_index)).host == host
+
+
 def test_databases_without_any_wal_keep_the_id_of_their_cluster() -> None:
     scene = stopped_at(50)
     cluster_id = scene.observed["etcd1"].data.cluster_id

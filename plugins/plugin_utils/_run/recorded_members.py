@@ -14,10 +14,11 @@ import dataclasses
 import typing as t
 
 from ...module_utils._cluster.quorum import listed_members
-from ...module_utils._core.address import bracketed, is_host
+from ...module_utils._core.address import bracketed, is_host, split_http_url
 from ...module_utils._core.identity import Identity, peer_addresses
-from ...module_utils._core.model import Desired
+from ...module_utils._core.model import Desired, ObservedHost
 from ...module_utils._core.settings.compaction import Compaction
+from ...module_utils._core.settings.server_settings import ServerSettings
 from .._controller_state.ownership import is_default_directory
 from .._controller_state.record_events import Observed, with_members, without_members
 from .._desired.compaction import summarize_compaction
@@ -93,8 +94,9 @@ def find_unobserved_lost_members(cluster: Cluster, plan: Plan, desired: t.Iterab
     if not lost.addresses:
         return RecordedMembers()
     taken = peer_addresses(
-        f"http://{bracketed(ip_address)}:{spec.peer_port}"
+        f"http://{bracketed(ip_address)}:{port}"
         for spec in _list_staying_specs(cluster, leaving_hosts)
+        for port in (spec.peer_port, *_list_running_peer_ports(cluster.observed[spec.host]))
         for ip_address in filter(is_host, cluster.observed[spec.host].system.addresses)
     )
     return RecordedMembers(lost.addresses, lost.ids, taken, cluster.own_peer_cas)
@@ -120,6 +122,11 @@ def list_operator_urls(cluster: Cluster, plan: Plan, desired: t.Sequence[Desired
         )
         urls += [url for url in previous_urls if url not in removed_urls]
     return list(dict.fromkeys([*(url for url in previous_urls if url in urls), *urls]))
+
+
+def _list_running_peer_ports(observed: ObservedHost) -> list[int]:
+    urls = map(split_http_url, ServerSettings(observed.running).peer_urls)
+    return [url.port for url in urls if url is not None and url.port]
 
 
 def _list_staying_specs(cluster: Cluster, leaving_hosts: t.Container[str]) -> list[MemberSpec]:

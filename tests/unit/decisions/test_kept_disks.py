@@ -88,3 +88,15 @@ def test_disks_start_with_their_minor_version_if_the_inventory_has_no_version(pr
     project.prepare(**CONSENT)
     releases = {project.hosts.world.host(host).release for host in project.inventory}
     assert releases == {f"/opt/etcd/{MINOR_VERSIONS['3.6'].recommended}"}
+
+
+def test_a_survivor_at_its_previous_port_is_no_old_machine(open_project: OpenProject) -> None:
+    project = open_project(default_cluster)
+    for number in (2, 3):
+        project.hosts.move_disk(f"etcd{number}", f"etcd{number + 3}")
+    project.inventory = {"etcd1": {}, "etcd5": {}, "etcd6": {}}
+    with mock.patch.object(project.hosts, "run_module", wraps=project.hosts.run_module) as run_module:
+        project.run(etcd_peer_port=2390, **CONSENT)
+    calls = (call.args for call in run_module.call_args_list)
+    succession = next(options["succession"] for _host, module, options in calls if module.endswith("restore"))
+    assert "10.0.0.1:2380" in succession["taken"]

@@ -20,3 +20,6 @@ bugfixes:
   - >-
     ``etcd_start_empty`` starts no second cluster beside a rebuilt cluster whose ID the record lacks. A server with a
     certificate from the cluster's own CA at a recorded address now causes the refusal ``cluster-lost``.
+  - >-
+    If all voters were on empty machines and a standby member still had the data, ``site`` created an empty cluster
+    without consent. The run is now refused with ``cluster-lost``.

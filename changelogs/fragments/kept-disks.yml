@@ -16,6 +16,13 @@ bugfixes:
     refused with ``data-outdated`` if a commit index proves that, or if a kept disk belongs to a removed member. With
     kept disks, exactly a quorum starts first, which includes the member with the newest WAL.
   - >-
+    etcd role - a kept disk started beside a quorum that lacked the disk's committed writes, or although the disk was
+    from a time with so few voters that its member could lead a second cluster. The run is now refused with
+    ``data-outdated``.
+  - >-
+    etcd role - ``etcd_restore=survivors`` preferred outdated disks that had elected a leader to a disk with more
+    committed writes.
+  - >-
     etcd role - a copy of a disk started beside its running original if only the other members reached the original, if
     the stored names did not resolve, or if the member had moved since. The run is now refused with ``data-copied``, and
     ``cluster.json`` keeps the previous addresses until a member serves.

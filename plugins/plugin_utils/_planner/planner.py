@@ -69,6 +69,7 @@ from .plan import (
     Turn,
     classify_host,
     find_restart_changes,
+    has_kept_data,
     with_name,
 )
 from .snapshots.backup import append_version_backup, draft_backup
@@ -200,6 +201,11 @@ def _draft_with_quorum(view: ClusterView, members: t.Sequence[Member], proxies: 
     staying = [desired for desired in view.desired if desired.host in listed and desired.host not in joining]
     version_paths, found = check_version_changes(view, staying, has_quorum=True)
     messages += found
+    kept = [desired for desired in staying if has_kept_data(view.observed[desired.host])]
+    if kept:
+        from .startup.outdated_data import check_kept_disks_follow_quorum  # imported late: few runs have kept disks
+
+        messages += check_kept_disks_follow_quorum(view, kept)
     messages += check_join_versions(view, joining | {desired.host for desired, _member in changes.unstarted})
     messages += check_tls_transition(view, staying, listed)
     messages += check_peer_trust(view, staying, listed)

@@ -886,9 +886,10 @@ Data:
 
   data-outdated:
     page: |
-      The cluster has no quorum, and a disk is older than its member's last state, for example because the disk was made
-      from a disk snapshot. The run compares the WALs on all observed hosts, including the standby members. Members that
-      merely lag, and entries that were never committed, cause no refusal.
+      A disk is older than its member's last state, for example because the disk was made from a disk snapshot. Without
+      a quorum, the run compares the WALs on all observed hosts, including the standby members. With a quorum, the run
+      compares the kept disks with the running voters. Members that merely lag, and entries that were never committed,
+      cause no refusal.
     majority:
       reason: >-
         outdated disks could outvote the disk of {newest}, and acknowledged writes would be lost: {newest} has committed
@@ -899,6 +900,19 @@ Data:
     removed:
       reason: "{subject} has the disk of member {member_id}, which was removed from the cluster, as the WAL on {newest} shows"
       remedy: Attach the disk of a current member to {subject}, or remove {subject} from the inventory.
+    quorum:
+      reason: >-
+        the running members have started from outdated disks, and lack acknowledged writes: the disk of {subject} has
+        committed the raft index {index}, but the cluster is only at {end}
+      remedy: >-
+        To get these writes back, and lose the writes since that start, stop the running members, and run
+        quorum.etcd.restore -e etcd_restore=survivors. To keep the running cluster instead, {move_aside} on {subject},
+        and replace its member.
+    fewer-voters:
+      reason: >-
+        the disk of {subject} is from a time when the cluster had fewer voters, so its member could lead a second
+        cluster with the same ID
+      remedy: Attach the member's own, current disk. If that disk is lost, {move_aside} on {subject}, and replace its member.
 
   kept-data-differs:
     page: |
@@ -949,8 +963,8 @@ Data:
 
   cluster-lost:
     page: |
-      No host has data, but [the controller's record](ca-directory.md#the-record-of-a-lost-cluster)
-      says that the cluster has existed, and was not destroyed. Applications would take a new, empty cluster for
+      No voter has data, but a standby member or [the controller's record](ca-directory.md#the-record-of-a-lost-cluster)
+      shows that the cluster has existed, and was not destroyed. Applications would take a new, empty cluster for
       their own cluster. `etcd_start_empty` does not apply while a host shows a sign of data, or while a recorded member
       answers outside the inventory.
     recorded:

@@ -21,12 +21,14 @@ from ..view import ClusterView
 def check_lost_cluster(view: ClusterView) -> t.Iterator[Message]:
     """Refuse to start an empty cluster in the place of a lost cluster, or warn if the user has consented."""
     name, record = view.options.cluster, view.options.lost_cluster
-    if not record:
+    left_out_hosts = view.observed.keys() - {desired.host for desired in view.desired}
+    member_hosts = {host for host in left_out_hosts if _has_joined_cluster(view.observed[host])}
+    if not (record or member_hosts):
         return
     obstacles = [
         sign
         for host, observed in view.observed.items()
-        if not _has_new_server_or_proxy(observed)
+        if host in member_hosts or not _has_new_server_or_proxy(observed)
         for sign in _describe_signs_of_member(host, observed)
     ]
     if obstacles:
@@ -79,6 +81,12 @@ def _list_obstacles(view: ClusterView) -> list[str]:
     for host, observed in view.observed.items():
         obstacles += _describe_signs_of_member(host, observed)
     return obstacles
+
+
+def _has_joined_cluster(observed: ObservedHost) -> bool:
+    """Return whether a host has data of a cluster that has formed, as a standby member may have beside blank voters."""
+    is_joining = (observed.files.bootstrap or {}).get("ETCD_INITIAL_CLUSTER_STATE") == "existing"
+    return classify_host(observed) == "formed" or (is_joining and observed.data.initialised)
 
 
 def _has_new_server_or_proxy(observed: ObservedHost) -> bool:

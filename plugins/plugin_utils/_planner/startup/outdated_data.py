@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Keep outdated disks, such as disks made from disk snapshots, from outvoting a newer disk in a cold start.
+"""Keep outdated disks, such as disks made from disk snapshots, from outvoting a newer disk.
 
 Raft assumes that a member never forgets an entry. A commit index can prove that members have forgotten entries, but
 etcd does not always store that index. Kept disks therefore also start in a way that only lets the newest WAL win.
@@ -15,6 +15,7 @@ import typing as t
 from ....module_utils._cluster.quorum import quorum
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, ObservedData
+from ..hosts.data_directory import move_aside_hint
 from ..plan import has_kept_data
 from ..refusals import make_refusal
 from ..view import ClusterView
@@ -53,6 +54,27 @@ def check_outdated_data(view: ClusterView, with_entries: t.Sequence[Desired]) ->
             index=f"{newest.commit_index:,}",
             ends=ends,
         )
+
+
+def check_kept_disks_follow_quorum(view: ClusterView, kept: t.Sequence[Desired]) -> t.Iterator[Problem]:
+    """Refuse kept disks that have committed more than the quorum, or that could elect a second leader.
+
+    Other stopped members are not compared, because they may have run after the quorum was observed.
+    """
+    disks = [view.observed[desired.host].data for desired in kept]
+    applied_index = max((status.raft_applied_index for _desired, status in view.healthy_voters()), default=0)
+    for desired, data in zip(kept, disks):
+        move_aside = move_aside_hint(view.observed[desired.host])
+        if 0 < applied_index < data.commit_index:
+            yield make_refusal(
+                "data-outdated/quorum",
+                desired.host,
+                index=f"{data.commit_index:,}",
+                end=f"{applied_index:,}",
+                move_aside=move_aside,
+            )
+        elif _can_win_election(data, disks):
+            yield make_refusal("data-outdated/fewer-voters", desired.host, move_aside=move_aside)
 
 
 def list_voter_ids(view: ClusterView) -> tuple[str, ...]:

@@ -132,6 +132,11 @@ def keep_previous_cluster(scene: Scene) -> dict[str, t.Any]:
     return {"operation": "converge"}
 
 
+def replace_third_kept_disk(scene: Scene) -> Options:
+    kept_disks.detach_disk(scene, 3)
+    return {"remove": ("etcd3",)}
+
+
 def again(_scene: Scene) -> None:
     """Change nothing, for remedies that only need a different command."""
 
@@ -1111,6 +1116,19 @@ CASES: dict[str, Case] = {
     ),
     "data-outdated/removed": Case(
         kept_disks.disk_of_removed_member, {"remove `etcd4` from the inventory": lambda scene: scene.drop(4)}
+    ),
+    "data-outdated/quorum": Case(
+        kept_disks.disk_ahead_of_quorum,
+        {"move the directory aside": replace_third_kept_disk},
+    ),
+    "data-outdated/fewer-voters": Case(
+        kept_disks.disk_of_former_sole_voter,
+        {
+            "attach the member's own, current disk": lambda scene: scene.change(
+                3, "data", voter_ids=tuple(scene.ids.values())
+            ),
+            "move the directory aside": replace_third_kept_disk,
+        },
     ),
     "kept-data-differs/version": Case(
         lambda: kept_disks.all_reimaged().set_desired(0, version="3.7.3"),

@@ -13,7 +13,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.unconfigured_dat
     ServerAtStoredUrl,
     UnconfiguredData,
 )
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, bare
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, bare, blank
 from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import host_name, peer_url
 
 CLUSTER_ID = Scene().observed["etcd1"].data.cluster_id
@@ -77,6 +77,19 @@ def disk_of_removed_member() -> Scene:
     for number in (1, 2, 3):
         scene.change(number, "data", peer_urls=urls, voter_ids=tuple(urls))
     return scene
+
+
+def disk_ahead_of_quorum() -> Scene:
+    return one_reimaged().change(3, "data", last_index=50, commit_index=49)
+
+
+def disk_of_former_sole_voter() -> Scene:
+    scene = one_reimaged()
+    return scene.change(3, "data", voter_ids=(scene.ids[3],))
+
+
+def detach_disk(scene: Scene, number: int) -> Scene:
+    return blank(scene, number).change(number, "internal", unconfigured_data=None)
 
 
 def clone_of_running_member() -> Scene:

@@ -74,6 +74,16 @@ def test_a_sign_of_data_also_counts_on_a_host_without_a_configuration(obstacle: 
     assert list_cases(scene, start_empty=names, lost_cluster="a record") == {"cluster-lost/signs-of-data"}
 
 
+@pytest.mark.parametrize("names", [(), CONSENT])
+@pytest.mark.parametrize("bootstrap", [None, {"ETCD_INITIAL_CLUSTER_STATE": "existing"}], ids=["joined", "joining"])
+def test_the_data_of_a_standby_counts_even_without_a_record(
+    bootstrap: dict[str, str] | None, names: tuple[str, ...]
+) -> None:
+    scene = Scene(2).down(1, 2).set_desired(2, stands_by=True).change(2, "files", bootstrap=bootstrap)
+    blank(scene, 1).change_all("data", missing_mounts=())
+    assert list_cases(scene, start_empty=names) == {"cluster-lost/signs-of-data"}
+
+
 def test_leftovers_without_keys_do_not_count() -> None:
     scene = new_machines().change(2, "data", state="incomplete")
     assert scene.plan(start_empty=CONSENT, lost_cluster="a record").kind == "bootstrap"

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Outdated disks never outvote a newer disk in a cold start."""
+"""Outdated disks never outvote a newer disk."""
 
 from __future__ import annotations
 
@@ -14,8 +14,11 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedSalvage
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.hosts.kept_disks import (
     all_reimaged,
+    disk_ahead_of_quorum,
+    disk_of_former_sole_voter,
     disk_of_removed_member,
     end_wals,
+    one_reimaged,
     reimage,
     two_outdated,
 )
@@ -103,3 +106,26 @@ def test_learner_is_not_part_of_the_quorum() -> None:
 def test_lagging_learner_is_not_part_of_an_outdated_majority() -> None:
     scene = with_learner(end_wals(all_reimaged(), (50, 49), (10, 9), (10, 9)), 3)
     assert list_starting_hosts(scene) == ["etcd1", "etcd2"]
+
+
+def test_kept_disk_does_not_follow_a_quorum_that_lacks_its_commits() -> None:
+    assert disk_ahead_of_quorum().refusal_cases() == {"data-outdated/quorum"}
+
+
+def test_kept_disk_with_uncommitted_entries_follows_a_quorum() -> None:
+    assert list_starting_hosts(one_reimaged().change(3, "data", last_index=50)) == ["etcd3"]
+
+
+def test_disk_of_a_former_sole_voter_does_not_start_beside_a_quorum() -> None:
+    assert disk_of_former_sole_voter().refusal_cases() == {"data-outdated/fewer-voters"}
+
+
+@pytest.mark.parametrize("voter_count", [3, 5])
+def test_kept_disks_start_beside_a_quorum_unless_they_are_a_quorum_of_their_own(voter_count: int) -> None:
+    scene = Scene(5)
+    scene.world.shows_silent_peers = True
+    reimage(scene.down(1, 2), 1, 2).change_all("data", voter_ids=tuple(scene.ids.values())[:voter_count])
+    if voter_count == 3:
+        assert scene.refusal_cases() == {"data-outdated/fewer-voters"}
+    else:
+        assert list_starting_hosts(scene) == ["etcd1", "etcd2"]

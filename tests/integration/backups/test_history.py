@@ -327,7 +327,7 @@ def test_members_that_have_left_keep_their_names(
 def test_a_late_archive_and_a_restore_keep_exact_revisions(
     clusters: t.Callable[..., Cluster], archivers: t.Callable[..., Archiver], tmp_path: Path
 ) -> None:
-    """The first archive begins after raft snapshots. After the restore, raft indexes restart and revisions jump."""
+    """The first archive begins after raft snapshots. After the restore, raft indexes and revisions jump."""
     cluster = clusters(NEWEST_VERSION).bootstrap(1, ETCD_SNAPSHOT_COUNT="50")
     server = cluster.servers["n1"]
     for number in range(150):

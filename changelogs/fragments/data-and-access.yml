@@ -12,9 +12,11 @@ breaking_changes:
     ``watches-open`` for such a cluster, the next run of ``quorum.etcd.site`` restarts the member, so choose a time at
     which writes may pause.
   - >-
-    With ``etcd_destroy_data``, ``quorum.etcd.destroy`` also deletes the cluster's data that restores, replacements and
-    an earlier ``destroy`` have moved aside, and its plan names all other moved data. These directories had all keys.
-    To keep such a directory, add a suffix to its name first, such as ``.keep``.
+    With ``etcd_destroy_data``, ``quorum.etcd.destroy`` also deletes the cluster's data that restores, replacements,
+    changes of ``etcd_data_dir`` or ``wal-dir`` and an earlier ``destroy`` have moved aside, and its plan names all
+    other moved data. These directories had all keys. To keep such a directory, add a suffix to its name first, such as
+    ``.keep``. Earlier releases did not record a change of the directories, so check a previous path other than
+    ``/var/lib/SERVICE`` yourself.
 security_fixes:
   - >-
     A revocation ends the access of the certificate's key. A renewal keeps the key, so a leaked key still worked with

@@ -18,6 +18,7 @@ class MovedData:
     :ivar listed_member_ids: the members in the database, which is only read if there is no such WAL.
     :ivar former_ids: a field of the directory's restore note, like ``branches`` and ``restored``.
     :ivar obstacle: why the path is never deleted, as a phrase such as ``is a symbolic link``.
+    :ivar is_path_guessed: whether the path may be another instance's, because nothing shows that this instance used it.
     """
 
     path: str
@@ -28,3 +29,4 @@ class MovedData:
     branches: t.Tuple[str, ...] = ()
     restored: int = 0
     obstacle: str = ""
+    is_path_guessed: bool = dataclasses.field(default=False, compare=False)

@@ -21,7 +21,7 @@ from .._core.errors import DataError, Refused
 from .._core.moved_data import MovedData
 from .._core.settings.data_directories import ASIDE, SNAP_DIRECTORY, DataDirectories
 from .._machine.files import list_directory_strict, remove_path, reporting_os_errors
-from .._machine.mounts import is_below, read_mounts
+from .._machine.mounts import is_below, missing_mounts, read_mounts
 from .._machine.pinned_paths import descriptor_path, pinned_directory
 from .datadir import is_database_locked, read_database_members
 from .other_files import list_content, list_files_that_stay
@@ -30,16 +30,25 @@ from .wal import read_member_and_cluster_id
 
 # The names from ``move_aside``, ``staging_path`` and ``ObservedData.aside_command``.
 _OWN_NAME = re.compile(r"\.aside(-(\d{8}T\d{6}Z(-\d+)?|restored|member))?\Z")
+# A move to another file system moves ``member/snap`` aside by itself.
+_MOVED_SNAP_DIRECTORY = re.compile(rf"/{SNAP_DIRECTORY}/?{re.escape(ASIDE)}[^/]*\Z")
 _SIBLING_SUFFIX = ASIDE.rstrip("-")
 _DATABASE = "db"
 
 
-def observe_moved_data(places: t.Iterable[DataDirectories]) -> tuple[MovedData, ...]:
-    """Return the moved data next to and inside a member's directories, including moved data inside moved data."""
+def observe_moved_data(
+    places: t.Iterable[DataDirectories], previous: t.Iterable[DataDirectories] = ()
+) -> tuple[MovedData, ...]:
+    """Return the moved data next to and inside a member's directories, including moved data inside moved data.
+
+    :param previous: the directories that the member may have used before a move.
+    """
     in_use = {path for each in places for path in each.configured}
     found: dict[str, MovedData] = {}
     waiting: list[str] = []
-    for path in sorted(path for path in in_use if not _goes_with_another(path, in_use)):
+    searched = {path for path in in_use if not _goes_with_another(path, in_use)}
+    searched |= {path for each in previous for path in each.all}
+    for path in sorted(searched):
         parent = os.path.dirname(path)
         try:
             siblings = (os.path.join(parent, name) for name in _list_safely(parent))
@@ -61,6 +70,21 @@ def observe_moved_data(places: t.Iterable[DataDirectories]) -> tuple[MovedData, 
         except OSError as error:
             found[path] = MovedData(path, obstacle=f"cannot be read: {error.strerror}")
     return tuple(found[path] for path in sorted(found))
+
+
+def find_unfinished_moves(recorded: t.Iterable[DataDirectories], live: t.Iterable[DataDirectories]) -> list[MovedData]:
+    """Return the recorded directories that may still have data, although the member's ``live`` data is elsewhere.
+
+    This data is never deleted, because it was not moved aside, and another server may rely on it.
+    """
+    live_paths = {os.path.realpath(path) for each in live for path in each.directories}
+    paths = sorted({path for each in recorded for path in each.directories if os.path.realpath(path) not in live_paths})
+    found = [MovedData(mount_point, obstacle="is not mounted") for mount_point in missing_mounts(paths) or ()]
+    for path in paths:
+        with contextlib.suppress(OSError), pinned_directory(path) as directory:  # observe_moved_data reports errors
+            if list_content(directory):
+                found.append(MovedData(path, obstacle="has data of an unfinished move, or of another server"))
+    return found
 
 
 def _goes_with_another(path: str, in_use: t.Iterable[str]) -> bool:
@@ -104,7 +128,9 @@ def _walk(directory: str) -> t.Iterator[tuple[str, list[str], int]]:
 
 
 def _list_own_names(directory: str) -> list[str]:
-    """List etcd's entries in a moved directory, which may be the directory ``member`` itself."""
+    """List etcd's entries in a moved directory, which may be the directory ``member`` or ``member/snap`` itself."""
+    if _MOVED_SNAP_DIRECTORY.search(os.readlink(directory)):
+        return list_content(directory)
     other_files = set(list_files_that_stay(directory)) - {os.path.basename(SNAP_DIRECTORY)}
     return [name for name in list_content(directory) if name not in other_files]
 

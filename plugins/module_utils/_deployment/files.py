@@ -17,6 +17,7 @@ Files are written atomically: a temporary file is synced and then renamed. The d
     container.env     replaces that link for a container: the image, image ID and user, read by the unit
     changes.log       the most recent changes, 0644
     access.json       when access was last reduced, see ``access_marker``, 0644
+    moved.json        the directories that the data has moved between, see ``move_history``, 0644
     previous/         the files that an update has replaced, until the server is healthy, 0700
     adopted/          how the server ran before it was adopted, 0700
 
@@ -125,6 +126,7 @@ ENVIRONMENT, BOOTSTRAP = SETTINGS_FILE, BOOTSTRAP_FILE
 ETCDCTL, RELEASE, PREVIOUS = "etcdctl.env", "release", "previous"
 CONTAINER = "container.env"
 ADOPTED = "adopted"
+MOVE_HISTORY = "moved.json"
 COMMAND = "etcdctl"
 _ETCDUTL = f"{RELEASE}/etcdutl"
 EXTRACTED_BINARIES = "programs"  # binaries that were copied out of a container image
@@ -546,7 +548,7 @@ class Files:
     def clear(self, *, keep_certificates: bool = False) -> bool:
         """Remove the collection's files for the instance, and return whether any existed.
 
-        The data and the unit stay.
+        The data, the record of its moves and the unit stay.
 
         ``etcd.env`` is removed last, so that the next run still recognizes the instance after an interruption.
         """
@@ -564,6 +566,7 @@ class Files:
         self.reopen_adoption()
         self.drop_bootstrap()
         self._remove_directories()
+        self._remove([self.path(MOVE_HISTORY)])
         self._remove_certificates(used=environment.values())
         self._remove_main_files()
         self.drop_previous()
@@ -618,6 +621,7 @@ class Files:
         names = (
             ACCESS_MARKER,
             CHANGE_LOG,
+            MOVE_HISTORY,
             AWAY,
             HOOK_SCRIPT_NAME,
             ENVIRONMENT,

@@ -297,7 +297,7 @@ def observe(
         disks=observe_disks(_list_used_directories(instance, query, server, data)),
         container_engines=tuple(filter(shutil.which, CONTAINER_ENGINES)),
         proxy=_observe_proxy(instance, run) if server.files.proxy else None,
-        internal=_observe_internal_facts(instance, query, server, network, backups, schedule, run),
+        internal=_observe_internal_facts(instance, query, server, data, network, backups, schedule, run),
     )
 
 
@@ -409,6 +409,7 @@ def _observe_internal_facts(
     instance: Instance,
     query: Query,
     server: _Server,
+    data: ObservedData,
     network: _Network,
     backups: _Backups,
     schedule: ObservedSchedule | None,
@@ -430,7 +431,7 @@ def _observe_internal_facts(
         other_instances=_observe_other_instances(instance, run) if process is None else (),
         unconfigured_data=network.unconfigured_data,
         stored_members=network.stored_members,
-        moved_data=_observe_moved_data(instance, query, server) if query.moved_data else (),
+        moved_data=_observe_moved_data(instance, query, server, data) if query.moved_data else (),
         revocation_list=observe_revocation_list(instance.config_dir),
         revocations_in_proxy=observe_loaded_revocations(f"{instance.service}-proxy") if files.proxy else None,
         rejected_clients=list_rejected_clients(server.service, process, instance.config_dir) if process else (),
@@ -449,12 +450,14 @@ def _observe_internal_facts(
     )
 
 
-def _observe_moved_data(instance: Instance, query: Query, server: _Server) -> tuple[MovedData, ...]:
-    """Observe the data that was moved aside from the server's directories, or from the desired directories."""
-    from .._data_directory.moved_data import observe_moved_data
+def _observe_moved_data(instance: Instance, query: Query, server: _Server, data: ObservedData) -> tuple[MovedData, ...]:
+    """Observe the data that was moved aside from the server's present, desired and previous directories."""
+    from .._deployment.move_history import find_moved_data
 
     present = find_data_directories(instance, server.service, server.files.environment, server.process)
-    return observe_moved_data([present, DataDirectories.of(instance.data_dir, query.wal_dir)])
+    in_use = [data.places, present, DataDirectories.of(instance.data_dir, query.wal_dir)]
+    default_data_dir = "" if instance.deployment == "procfile" else f"/var/lib/{instance.service}"
+    return find_moved_data(instance.config_dir, in_use, default_data_dir)
 
 
 def _look_up_package_version(query: Query, run: RunCommand) -> str:

@@ -19,6 +19,7 @@ from .._deployment.data_locations import (
     record_original_directories,
 )
 from .._deployment.files import PREVIOUS
+from .._deployment.move_history import record_move
 from .._deployment.relocation import REMEDY, clean_up_moves, database_lock, mirror_data, plan_moves
 from .._machine.files import reporting_os_errors, write_atomically
 from .._machine.pinned_paths import pinned_directory
@@ -121,6 +122,8 @@ class Relocation:
         context, present = self._context, self._data_directories(self._read_settings())
         self._result.actions += clean_up_moves(present, self._previous, context.clock.time())
         previous, former = context.files.previous(), original_directories(context.files)
+        if previous is not None and not previous.blank:  # a person or a restore may have moved the data
+            record_move(context.files.config_dir, self._data_directories(previous.variables), present)
         if previous is not None and previous.keeper is not None and former is not None and former != present:
             mark = former.directories[0]
             parent_path, name = os.path.split(mark)
@@ -133,6 +136,7 @@ class Relocation:
     def _transfer(self, before: DataDirectories, after: DataDirectories) -> None:
         """Link or copy the data from ``before`` to ``after``, while holding the lock on the database."""
         context = self._context
+        record_move(context.files.config_dir, before, after)
         if os.path.isfile(after.directories[0]):  # the placeholder that ``finish`` has written
             parent_path, name = os.path.split(after.directories[0])
             with reporting_os_errors(after.directories[0], "removed", DataError), pinned_directory(

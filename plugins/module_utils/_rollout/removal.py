@@ -19,6 +19,7 @@ from .._core.moved_data import MovedData
 from .._core.unrequested_snapshots import SnapshotOwner
 from .._data_directory import datadir
 from .._data_directory.moved_data import delete_moved_data
+from .._deployment.move_history import remove_unneeded_record
 from .._instance.instance import Instance, decommission, find_data_directories, stop
 from .._machine.mounts import is_below
 from .._machine.service_user import Owner
@@ -71,7 +72,10 @@ def remove_server(
     """
     delete_moved_data(request.moved_data or (), check_mode=True)  # refuses before any change
     if request.only_moved_data:
-        return UpdateResult(actions=_delete_verified_moved_data(request, check_mode=check_mode))
+        actions = _delete_verified_moved_data(request, check_mode=check_mode)
+        if not check_mode:
+            remove_unneeded_record(instance.config_dir)
+        return UpdateResult(actions=actions)
     process, written = context.observe(context.service.observed().main_pid), context.files.observed().environment
     data = context.data(*find_data_directories(instance, context.service, written, process))
     has_grown = request.last_index is not None and (data.last_index or 0) > request.last_index
@@ -103,6 +107,8 @@ def remove_server(
         keep_certificates=request.keep_certificates,
         delete=delete if request.delete_data else None,
     )
+    if not check_mode:
+        remove_unneeded_record(instance.config_dir)
     # A host that keeps its certificates gets a new server, which starts the dependents again.
     if context.dependents is not None and not (check_mode or request.keep_certificates):
         context.dependents.forget()

@@ -30,6 +30,7 @@ NOT_FOR_OBSERVATION = (
     "_data_directory.assessment",
     "_data_directory.moved_data",
     "_data_directory.wal_scan",
+    "_deployment.move_history",
     "_deployment.proxy",
     "_deployment.releases",
     "_deployment.relocation",

@@ -24,7 +24,7 @@ def with_recorded_id(view: ClusterView) -> ClusterView:
     The record alone proves nothing about these hosts, because it may have been copied with another inventory.
     """
     recorded_id = next(iter(view.options.recorded_ids), "")
-    is_here = any(moved.cluster_id == recorded_id for moved in _list_moved_data(view))
+    is_here = any(moved.cluster_id == recorded_id and not moved.is_path_guessed for moved in _list_moved_data(view))
     has_data = any(host.data.initialised and not host.data.unused for host in view.observed.values())
     return dataclasses.replace(view, cluster_id=recorded_id) if recorded_id and is_here and not has_data else view
 
@@ -49,7 +49,7 @@ def name_remaining_moved_data(view: ClusterView, deleted: MovedByHost) -> t.Iter
     """Name the moved data that stays, and the file systems on which none could be seen."""
     for host, observed in view.observed.items():
         for moved in observed.internal.moved_data:
-            if moved not in deleted.get(host, ()):
+            if moved not in deleted.get(host, ()) and not moved.is_path_guessed:
                 reason = moved.obstacle or _describe_owner(view, moved)
                 yield PlanWarning(escape_unprintable(f"{moved.path} on {host} remains, because it {reason}"))
         for path in observed.data.missing_mounts or ():

@@ -48,6 +48,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.fence_record import write_record
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment import data_locations
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import Files
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.move_history import record_move
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.procfile import ProcfileService
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.systemd import SystemdService
 from ansible_collections.quorum.etcd.plugins.module_utils._instance import diagnosis
@@ -204,6 +205,15 @@ def test_other_files_in_a_new_data_directory_are_observed(instance: Instance) ->
     other.mkdir(parents=True)
     data = observe(instance, run=no_command, connect=no_server).data
     assert (data.state, data.other_files) == ("empty", (str(other),))
+
+
+def test_moved_data_is_observed_at_a_previous_directory(instance: Instance, tmp_path: Path) -> None:
+    moved = tmp_path / "old.aside-20270101T000000Z"
+    for directory in (moved / "member", Path(instance.config_dir)):
+        directory.mkdir(parents=True)
+    record_move(instance.config_dir, DataDirectories.of(str(tmp_path / "old")), DataDirectories.of(instance.data_dir))
+    observed = observe(instance, Query(moved_data=True), run=no_command, connect=no_server)
+    assert [found.path for found in observed.internal.moved_data] == [str(moved)]
 
 
 def test_listeners_are_observed_while_the_server_is_down(instance: Instance, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -23,6 +23,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedData, Supervisor
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment import relocation
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import MOVE_HISTORY
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.move_history import find_moved_data
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout import relocate
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import UpdateRequest
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.unadopt import Unadoption
@@ -98,6 +100,16 @@ def test_wal_moves_to_its_own_directory_and_back(member: Member) -> None:
     assert not (member.root / "data" / "member" / "wal").exists()
     update(member, moved(member, "data"))
     assert member.starts == 3
+
+
+def test_the_previous_directories_of_all_moves_are_searched(member: Member) -> None:
+    assert not os.path.exists(member.files.path(MOVE_HISTORY))
+    update(member, moved(member, "ssd"))
+    update(member, moved(member, "last"))
+    older = [member.root / f"{name}.aside-20270101T000000Z" for name in ("data", "ssd")]
+    for path in older:
+        (path / "member").mkdir(parents=True)
+    assert {Path(found.path) for found in find_moved_data(member.files.config_dir, ())} >= set(older)
 
 
 def test_a_server_starts_although_the_lock_has_expired_while_its_data_moved(member: Member) -> None:

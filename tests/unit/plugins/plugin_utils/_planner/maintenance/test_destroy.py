@@ -244,6 +244,16 @@ def test_only_the_moved_data_of_a_replaced_cluster_counts_as_the_past(
     assert ("/earlier" in warned(made)) != is_own
 
 
+def test_only_proven_data_at_a_guessed_path_is_deleted_or_named() -> None:
+    scene = Scene()
+    own = MovedData("/own", "1f", scene.observed["etcd1"].data.cluster_id, is_path_guessed=True)
+    other = MovedData("/other", "1f", OTHER_ID, is_path_guessed=True)
+    made = plan_destruction(scene.change(1, "internal", moved_data=(own, other)))
+    assert (list_deleted_paths(made), "/other" in warned(made)) == (["/own"], False)
+    destroy_plainly(scene, other)
+    assert not list_deleted_paths(plan_destruction(scene, recorded_ids=(OTHER_ID,)))
+
+
 def test_an_abandoned_restore_is_named_and_does_not_hide_the_past() -> None:
     scene = Scene()
     cluster_id = scene.observed["etcd1"].data.cluster_id

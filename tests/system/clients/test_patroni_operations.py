@@ -364,9 +364,9 @@ def test_a_restored_point_in_time_gives_no_lock_back(project: Project) -> None:
     cluster.site()
     wait_for_wal_archives(cluster)
     marker = project.write_marker()
-    point_in_time = mark_point_in_time()
+    point_in_time = mark_point_in_time().replace(" UTC", "Z").replace(" ", "T")
     project.change_hands()
     (restore,) = PLAYBOOK_COMMANDS[RESTORE]
-    project.play(restore.replace("latest", shlex.quote(point_in_time)))
+    project.play(restore.replace("latest", point_in_time))
     assert project.read_marker() == marker
     project.check()

@@ -89,6 +89,7 @@ def describe_end(project: Project) -> Values:
 
 
 def create_cluster(project: Project) -> Values:
+    project.inventory = {"etcd1": {}}
     project.variables["etcd_tls"] = False
     return {}
 
@@ -128,13 +129,14 @@ def start_empty_on_new_machine(project: Project) -> Values:
     return {**lengthen_retention(project), "etcd_start_empty": ["etcd"]}
 
 
+# New clusters have one member, because a simulated server drops its bootstrap settings before it has a quorum.
 CHANGES: dict[str, tuple[Step, t.Callable[[Project], Values]]] = {
     "bootstrap": (blank_hosts, create_cluster),
     "retention": (cluster_without_tls, lengthen_retention),
     "replaced-machine": (cluster_without_tls, replace_machine),
     "reimaged-machines": (cluster_without_tls, reimage_all_machines),
     "moved-disks": (default_cluster, move_all_disks),
-    "emptied-hosts": (cluster_without_tls, start_empty_on_emptied_hosts),
+    "emptied-hosts": (single_member, start_empty_on_emptied_hosts),
     "new-machine": (single_member, start_empty_on_new_machine),
 }
 

@@ -162,7 +162,7 @@ class WatchedRun:
 def _does_work(module: str, options: Values) -> bool:
     """Return whether a module call changes something that the summary must list."""
     if module == "server":
-        return options["phase"] not in ("check", "wait")
+        return options.get("phase") not in ("check", "wait")
     if module == "certificate_files":
         return bool(options.get("files"))
     return module in ("member", *_MODULES_OF_TASKS.values(), *_MODULES_OF_PHRASES.values())

@@ -19,7 +19,6 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._backup import salvage
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.staging import (
     NewMember,
     move_into_place,
@@ -41,6 +40,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verif
     hash_snapshot,
     take_verified_snapshot,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive import replay
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.replay import apply_wal
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Write
@@ -320,7 +320,7 @@ def test_no_lease_ends_while_a_log_is_applied(
             time.sleep(6)  # simulate a long WAL
             yield
 
-    monkeypatch.setattr(salvage, "apply_wal", apply_slowly)
+    monkeypatch.setattr(replay, "apply_wal", apply_slowly)
     tools = Binaries(str(release(ETCD_3_6)))
     assert (
         salvage_snapshot(tools, DataDirectories.of(str(server.data)), str(tmp_path / "snapshot.db")).revision

@@ -47,11 +47,13 @@ build_ignore:
   - r[!o]*
   - playbook.*
   - example.*
-  # An example has only ansible.cfg, inventories and site.yml. The files of an inventory directory have numbers.
+  # An example has only ansible.cfg, inventories, site.yml and switchover.yml. The files of an inventory directory have
+  # numbers.
   - examples/*/[!ais1-3]*
   - examples/*/[1-3][!-]*
   - examples/*/a[!n]*
-  - examples/*/s[!i]*
+  - examples/*/s[!iw]*
+  - examples/*/sw[!i]*
   # The sources of the documentation site.
   - docs/docsite/antsibull-docs.cfg
   - docs/docsite/conf.py

@@ -12,9 +12,9 @@ minor_changes:
   - server_info - return ``server.data.commit_index`` and ``server.data.voter_ids``.
 bugfixes:
   - >-
-    etcd role - outdated disks could outvote a newer disk in a cold start, which lost acknowledged writes. The run is now
-    refused with ``data-outdated`` if a commit index proves that, or if a kept disk belongs to a removed member. With
-    kept disks, exactly a quorum starts first, which includes the member with the newest WAL.
+    etcd role - outdated disks could outvote a newer disk in a cold start, which lost acknowledged writes. The run is
+    now refused with ``data-outdated`` if a commit index proves that, or if a kept disk belongs to a removed member.
+    With kept disks, exactly a quorum starts first, which includes the member with the newest WAL.
   - >-
     etcd role - a kept disk started beside a quorum that lacked the disk's committed writes, or although the disk was
     from a time with so few voters that its member could lead a second cluster. The run is now refused with

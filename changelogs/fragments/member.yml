@@ -14,7 +14,8 @@ minor_changes:
     A run that ends an outage repeats the scheduled snapshots that have failed, so that the status does not report
     ``backup-failed`` until the next snapshot. The outcome file has the new code ``backup-repeat`` for this change.
   - >-
-    The memory check before a temporary etcd server reads only a sample of a large database, unless the memory is scarce.
+    The memory check before a temporary etcd server reads only a sample of a large database, unless the memory is
+    scarce.
 bugfixes:
   - >-
     The fencing watcher no longer reads a whole WAL file every ten seconds. The check before a start and each

@@ -5,10 +5,12 @@ bugfixes:
   - The refusal ``unmanaged-member-down`` no longer advises a password on the command line.
   - The remedies of ``versions-differ``, ``host-unreachable``, ``package-scripts`` and ``cluster-lost`` name the
     variables, options and pages that they need.
-  - If another nameserver on a DNS host uses loopback, the refusal advises another DNS host or your own DNS, instead of a
-    variable that cannot help. The summary no longer advises ``gather_facts`` after such a refusal.
-  - With your own DNS, a bootstrap warns if the SRV records for clients are missing or wrong, and a plan that changes the
-    members' endpoints names these records.
+  - >-
+    If another nameserver on a DNS host uses loopback, the refusal advises another DNS host or your own DNS, instead of
+    a variable that cannot help. The summary no longer advises ``gather_facts`` after such a refusal.
+  - >-
+    With your own DNS, a bootstrap warns if the SRV records for clients are missing or wrong, and a plan that changes
+    the members' endpoints names these records.
   - For a cluster with ``peer-auto-tls``, ``open-to-anyone`` and ``authority-missing`` name the way to managed TLS, and
     ``peers-would-lose-tls`` names only settings that the members have had.
   - The error for a discovery URL in ``etcd_discovery_token`` names ``etcd_discovery_protocol``.

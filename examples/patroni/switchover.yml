@@ -16,9 +16,11 @@
       retries: 60
 
     - name: Switch over to a replica
-      ansible.builtin.command: patronictl -c /etc/patroni/config.yml switchover --leader {{ inventory_hostname }} --force
+      ansible.builtin.command: >-
+        patronictl -c /etc/patroni/config.yml switchover --leader {{ inventory_hostname }} --force
       changed_when: true
-      when: inventory_hostname in patroni_cluster.json.members | selectattr('role', 'eq', 'leader') | map(attribute='name')
+      when: >-
+        inventory_hostname in patroni_cluster.json.members | selectattr('role', 'eq', 'leader') | map(attribute='name')
 
     # patronictl exits with 0 even if the switchover has failed.
     - name: Wait until this server follows another primary

@@ -898,7 +898,8 @@ Data:
         Attach the members' own, current disks. If these disks are lost, restore the cluster from the disk of {newest}
         with quorum.etcd.restore -e etcd_restore=survivors.
     removed:
-      reason: "{subject} has the disk of member {member_id}, which was removed from the cluster, as the WAL on {newest} shows"
+      reason: >-
+        {subject} has the disk of member {member_id}, which was removed from the cluster, as the WAL on {newest} shows
       remedy: Attach the disk of a current member to {subject}, or remove {subject} from the inventory.
     quorum:
       reason: >-
@@ -912,7 +913,8 @@ Data:
       reason: >-
         the disk of {subject} is from a time when the cluster had fewer voters, so its member could lead a second
         cluster with the same ID
-      remedy: Attach the member's own, current disk. If that disk is lost, {move_aside} on {subject}, and replace its member.
+      remedy: >-
+        Attach the member's own, current disk. If that disk is lost, {move_aside} on {subject}, and replace its member.
 
   kept-data-differs:
     page: |

@@ -166,7 +166,7 @@ def test_one_surviving_disk_restores_the_cluster(cluster: Cluster, tmp_path: Pat
     assert "[quorum-lost]" in refused.messages
     assert "etcd_restore=survivors" in refused.messages
     run = cluster.play(RESTORE, etcd_restore="survivors")
-    assert f"{left}: provide" in run.output
+    assert f"read the surviving data on {left}" in run.output
     assert written
     assert not written - writes_in(cluster)
     assert len(set(keys_on(cluster))) == 1

@@ -110,7 +110,8 @@ class Walkthrough:
 @contextlib.contextmanager
 def create_short_directory() -> t.Iterator[Path]:
     """Yield a temporary directory. The long paths of pytest's directories would change where summaries break lines."""
-    with tempfile.TemporaryDirectory(prefix="") as directory:
+    # Ansible parses some paths as Python, which warns about a random name such as "6isr58tq".
+    with tempfile.TemporaryDirectory(prefix="t") as directory:
         yield Path(directory)
 
 

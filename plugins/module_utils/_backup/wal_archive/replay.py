@@ -257,18 +257,20 @@ def _replace_wal(directory: str, entries: t.Iterable[tuple[int, bytes]]) -> int:
     (path,) = wal.segments(directory)
     snapshot = bytes_field(list(wal.read_records(path, SNAPSHOT))[-1], 3)
     index = as_integer(decode_fields(snapshot).get(1))
-    records = [
-        (CHECKSUM, b""),
-        (METADATA, encode_message({1: _UNKNOWN_MEMBER_ID, 2: _UNKNOWN_MEMBER_ID})),
-        (SNAPSHOT, snapshot),
-    ]
-    # etcd takes a raft snapshot only every second entry, so an empty entry follows the last entry.
-    for entry_type, data in itertools.chain(entries, [(_REQUEST_ENTRY, b"")]):
-        index += 1
-        records.append((ENTRY, encode_message({1: entry_type, 2: _FIRST_LEADER_TERM, 3: index, 4: data})))
-    records.append((STATE, encode_message({1: _FIRST_LEADER_TERM, 2: 0, 3: index})))
+
+    def generate_records() -> t.Iterator[tuple[int, bytes]]:
+        nonlocal index
+        yield CHECKSUM, b""
+        yield METADATA, encode_message({1: _UNKNOWN_MEMBER_ID, 2: _UNKNOWN_MEMBER_ID})
+        yield SNAPSHOT, snapshot
+        # etcd takes a raft snapshot only every second entry, so an empty entry follows the last entry.
+        for entry_type, data in itertools.chain(entries, [(_REQUEST_ENTRY, b"")]):
+            index += 1
+            yield ENTRY, encode_message({1: entry_type, 2: _FIRST_LEADER_TERM, 3: index, 4: data})
+        yield STATE, encode_message({1: _FIRST_LEADER_TERM, 2: 0, 3: index})
+
     with open(path, "wb") as stream:
-        stream.writelines(encode_frames(records))
+        stream.writelines(encode_frames(generate_records()))
         stream.write(bytes(8))  # zeros mark the end of the WAL
     return index - 1
 
